@@ -136,9 +136,8 @@ class Body:
     def __exit__(self, kind: object, error: BaseException | None, _: object) -> None:
         """Run the final checks after the workflow function has returned or raised.
 
-        If an error has ended the execution (`context.broken_by`), raise it, even if the workflow function
-        caught it. If the function raised, first wait for its checkpoints to commit. That wait is skipped if
-        it returned or is being suspended for a sleep.
+        If an exception such as Suspended was meant to stop the function (`context.broken_by`), raise it, even
+        if the function caught it.
         """
         context = self.context
         is_in_run.reset(self._token)

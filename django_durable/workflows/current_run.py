@@ -37,10 +37,10 @@ def is_owned() -> bool:
 
 
 def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
-    """Return whether raising `error` would make the current step run again without using an attempt.
+    """Return whether raising `error` would repeat the current step without counting as a failed attempt.
 
-    That is the case if an outage or a deploy has caused the error. Pass `after_outage=False` if the step must
-    not run again after an outage. It then has to record the outage as its own failure.
+    That is the case if an outage or a deploy has caused the error. Pass `after_outage=False` for a step that
+    must not run again after an outage, and records it as a failure instead.
     """
     context = get_run_context()
     remember_outage(error, context.using)  # A later blame() of this error must reach the same verdict.

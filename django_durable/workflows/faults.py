@@ -59,10 +59,12 @@ def blame(
     *,
     is_atomic: bool = False,
 ) -> Verdict:
-    """Return whether the run's code, the infrastructure, a conflict or a deploy has caused an error.
+    """Classify an error as caused by the run's code, the infrastructure, a transaction conflict or a deploy.
 
-    `stopping` is set once the worker shuts down. `is_atomic` says that the error has rolled back all the work
-    of the code. This function may block, so don't call it on an event loop.
+    `stopping` is an event that is set when the worker shuts down. Pass `is_atomic=True` if everything that
+    the failed code did has been rolled back; only then can the cause be a conflict.
+
+    This function may block, so don't call it on an event loop.
     """
     if (cause := find_deploy_error(error, run)) is not None:
         return Verdict(Fault.DEPLOY, cause)
@@ -105,7 +107,7 @@ def blame_process(*, has_started: bool, was_signalled: bool) -> Fault:
 
 
 def find_deploy_error(error: BaseException, run: Run) -> BaseException | None:
-    """Return the exception in this error's chain which shows that the code doesn't fit the run, or None.
+    """Return the exception in this error's chain that shows the code is incompatible with the run, or None.
 
     Examples are an unknown workflow and a changed order of steps. This function never blocks.
     """
@@ -129,7 +131,7 @@ def _comes_from_deploy(error: BaseException, run: Run) -> bool:
 def find_mismatch(error: BaseException, run: Run, fit: Fit, *, is_from_history: bool) -> Exception | None:
     """Return an exception to raise instead of `error` if the code seems to have changed since the run began.
 
-    That is the case if a replay fails at a point that an earlier execution has passed, or if the class of a
+    That is the case if a replay fails at a point that the run has passed before, or if the class of a
     recorded error no longer exists. Otherwise return None.
     """
     if not isinstance(error, Exception) or is_row_missing(error):
@@ -151,12 +153,12 @@ def is_row_missing(error: BaseException) -> bool:
 
 
 def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail: bool = False) -> bool:
-    """Return whether a run that is incompatible with the deployed code should be deferred instead of failing.
+    """Return whether a run that is incompatible with the deployed code should wait for a fix, not fail.
 
-    Such a run is normally deferred, because another deploy can fix it. There are two exceptions: the caller
-    passes `may_fail`, or the run's steps or arguments don't match the code, which may just mean that the
-    workflow isn't deterministic. In those cases, the run is deferred only if it or an ancestor has steps that
-    a failure could undo.
+    It always waits if failing could undo any of its steps or those of an ancestor. Otherwise it waits unless:
+
+    * The caller allows it to fail, with `may_fail=True`.
+    * Its steps or arguments don't match the code, which may just mean that the workflow isn't deterministic.
     """
     if may_fail or isinstance(error, exceptions.UnexpectedStep | exceptions.ArgumentMismatch):
         return _has_undos(run.id, using)
@@ -164,10 +166,11 @@ def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail
 
 
 def check_awaited_error(error: BaseException | None, awaited: str, run: Run, using: str) -> None:
-    """Raise the awaited run's `error` if a bad deploy caused it, and `run` or an ancestor has steps to undo.
+    """Re-raise an awaited run's `error` if a bad deploy caused it and failing `run` could undo steps.
 
-    Raising the error before it is recorded defers `run` instead of failing it, so nothing is undone. `run`
-    gets the result once the awaited run has been retried.
+    `run` is the waiting run, and the steps may also belong to its ancestors. An error that is raised here,
+    before it is recorded, postpones `run` instead of failing it. `run` gets the result once the awaited run
+    has been retried.
     """
     if error is not None and is_deploy_error(error, run) and _has_undos(run.id, using):
         error.add_note(RETRY_AWAITED.format(awaited))

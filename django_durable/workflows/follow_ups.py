@@ -100,11 +100,12 @@ def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclarati
 
 
 def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call: Call) -> str:
-    """Return a hash that identifies this step call, so that repeating the call doesn't store a second undo.
+    """Return a hash of a step call's idempotency key and arguments, so that a repeat stores no second undo.
 
-    The hash covers the arguments as well as the idempotency key, because a retried run may pass different
-    arguments under the same key, and that call needs its own undo. If the call already has an `Undo` row,
-    return that row's hash.
+    The arguments are included because a retried run may pass different ones, and that call needs its own
+    undo.
+
+    If the call already has an `Undo` row, return that row's hash.
     """
     try:
         fingerprints = list(iter_fingerprints(step.name, key, dump_call(call)))

@@ -1,9 +1,7 @@
 """Turns a workflow function's result or error into an outcome: the run succeeds, fails, waits or is deferred.
 
-A worker whose code doesn't fit a run defers the run for other workers, or for a later deploy. Such runs keep
-their positions, which may be at the front of the queue, so their delays are spread out. Otherwise a worker
-with thousands of them would do nothing but claim and defer them. A worker that sees many runs of one unknown
-workflow stops claiming that workflow for a while, so that they don't delay the runs behind them.
+To defer a run is to put it back in its queue with a delay. A worker does that if it lacks the code for a run,
+for example, so that another worker or a later deploy can continue it.
 """
 
 from __future__ import annotations
@@ -69,11 +67,10 @@ logger = logging.getLogger("django_durable.worker")
 
 
 def conclude(body: Body, value: Any = None, error: BaseException | None = None) -> Outcome | None:
-    """Turn the workflow function's value or error into an outcome.
+    """Return the run's `Outcome`, given the value that its workflow function returned or the error it raised.
 
-    Return None if the workflow function must be called again.
-
-    Raise if the run must be left to another worker, or if a signal receiver rejects a suspension or a retry.
+    Return None if the function must be called again, as after an outage. Raise an exception if the run must
+    be left to another worker, or if a signal receiver rejects a suspension or a retry.
     """
     context = body.context
     run = body.context.run
@@ -229,7 +226,14 @@ def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: float) -
 
 
 class Deferrals:
-    """Staggers the delays of runs that this worker can't execute, so that they don't all return at once."""
+    """Staggers the delays of runs that this worker can't execute, so that they don't all return at once.
+
+    Such runs keep their positions, which may be at the front of the queue. With thousands of them, a worker
+    would otherwise do nothing but claim them and put them back.
+
+    If many belong to one unknown workflow, the worker stops claiming that workflow for a while, so that they
+    don't delay the runs behind them.
+    """
 
     def __init__(self) -> None:
         self._last = 0.0  # when the last deferred run is due, at a steady rate

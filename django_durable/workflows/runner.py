@@ -117,9 +117,9 @@ class Execution:
         self._is_cancelled = False
 
     def stop(self) -> None:
-        """Make the workflow function's durable calls raise Superseded, and cancel it if it is async.
+        """Stop the workflow function by making its durable calls raise Superseded.
 
-        Thread-safe.
+        An async function is also cancelled. Any thread may call this.
         """
         self.is_stopped = True
         context = self.last_context
@@ -131,10 +131,10 @@ class Execution:
                 task.get_loop().call_soon_threadsafe(self._cancel)
 
     def end(self, crash: BaseException | None = None) -> None:
-        """Record how long the execution took.
+        """Record how long the worker spent on the run.
 
-        `crash` is an exception that ended it without an outcome. Such an execution is reported to the logs
-        and metrics now. Any other is reported later, by `written()`.
+        If an unexpected exception left the run without an outcome, pass it as `crash` to report it to the
+        logs and metrics. Normal outcomes are reported later, by `written()`.
         """
         self.last_context = None
         if self.started_at is not None:
@@ -195,9 +195,10 @@ class Runner:
             return self.execute(Execution(run))
 
     def execute(self, execution: Execution) -> Outcome:
-        """Execute the run and hand its outcome to the writer. Errors of the workflow function are not raised.
+        """Execute the run, submit its outcome to be stored, and return that outcome.
 
-        The run's database must be the current one.
+        An error of the workflow function becomes an outcome instead of being raised. The run's database must
+        be the current one.
         """
         try:
             outcome: Outcome | None = self._begin(execution)
@@ -228,7 +229,7 @@ class Runner:
         return outcome
 
     def defer_crashed(self, execution: Execution, error: BaseException) -> None:
-        """Log an execution that crashed without an outcome, and defer its run."""
+        """Log an unexpected error that left a run without an outcome, and requeue the run with a delay."""
         run = execution.run
         extra = {"event": "slot_error", "workflow_id": run.id, "workflow": run.name}
         worker_logger.critical(
@@ -237,10 +238,10 @@ class Runner:
         self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_position=True))
 
     def _begin(self, execution: Execution) -> Parked | Deferred | None:
-        """Record the execution's start time, and return None if the run may execute.
+        """Note the start time, and check whether the claimed run may execute. Return None if it may.
 
-        Otherwise return the run's outcome: `Deferred` if an earlier execution of it is still running in this
-        worker, or `Parked` (quarantined) if it has crashed too often.
+        Otherwise return the run's outcome: `Deferred` if this worker is still executing it from an earlier
+        claim, or `Parked` (quarantined) if it has crashed too often.
         """
         execution.started_at = time.monotonic()
         run = execution.run
@@ -376,7 +377,7 @@ class Runner:
         raise error
 
     def _end(self, execution: Execution, outcome: Outcome) -> Future[bool] | None:
-        """Hand the run's outcome to the writer.
+        """Submit the run's outcome to be written to the database.
 
         If the caller must send `task_finished` afterwards, return a future that says whether the outcome was
         stored. Otherwise return None.
@@ -402,7 +403,7 @@ class Runner:
         return written
 
     def _send_task_finished(self, execution: Execution, was_owned: bool) -> None:
-        """Send `task_finished` if the outcome was stored, then tell the worker that the execution is over.
+        """Send `task_finished` if the run's outcome was stored, then tell the worker that the run is done.
 
         The signal is sent first so that a worker that is shutting down waits for its receivers to return.
         """

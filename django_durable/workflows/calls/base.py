@@ -190,7 +190,10 @@ def build_change(
 
 
 def build_unrecorded_change(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
-    """Build a write without a checkpoint, for a call inside a step or for a progress report."""
+    """Build a database write for an event, a stream value or a progress report, without a checkpoint.
+
+    This is for calls made inside a step, and for `progress()`. `statement` is the name of the SQL statement.
+    """
     change = build_change(context, step_number() or context.numbering.last, None, statement, params)
     # No record depends on the progress that a body reports.
     return change._replace(evidence=Evidence.SERVER if current() is None else Evidence.NONE)
@@ -261,9 +264,10 @@ def transact(
 
 
 def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
-    """Call `act` and return its value.
+    """Call the function `act`, which writes to the database, and return its value.
 
-    Inside a step, it runs in a transaction that commits only if this worker still owns the step's run.
+    Inside a step, it runs in a transaction that commits only if this worker still owns the step's run. See
+    `transact()` for `own_row_first`.
     """
     context = enclosing_workflow()
     if context is None or current() is not None:
@@ -277,10 +281,9 @@ def depth(using: str) -> int:
 
 
 def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = lambda value: value) -> Any:
-    """Call `act`, which performs the command named by `verb`, such as "retry" or "resume".
+    """Perform a command on runs, such as a retry. In a workflow, record it as a step so that it happens once.
 
-    Return its result, converted by `becomes`. Inside a workflow function, the command is recorded as a step,
-    so it happens exactly once.
+    `verb` is the command's name, and the function `act` performs it. Return `becomes(act())`.
     """
     if is_plain_call():
         return becomes(act())

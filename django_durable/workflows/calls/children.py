@@ -112,10 +112,10 @@ def enqueue_from_body(
     headers: Mapping[str, Any] = NO_HEADERS,
     **kept: Any,
 ) -> EnqueueResult:
-    """Insert the run that a workflow function enqueues at step `number`.
+    """Insert the run that a workflow function enqueues at step `number`, normally as its child.
 
-    The run is a child, except with on_duplicate="follow". Such a run is shared by many callers, so it must
-    not be cancelled along with one of them.
+    A run enqueued with on_duplicate="follow" gets no parent. Many callers share it, so it must not be
+    cancelled along with one of them.
     """
     given = enqueue_runs.encoded(name, call)
     run = context.run
@@ -182,9 +182,10 @@ def _start(
 
 
 def inherit_rows(context: WorkflowContext, options: Options) -> Options:
-    """Return a child run's options, with the model rows in its parent's `about` option added to its own.
+    """Return a child run's options, extended so that it is linked to the same model rows as its parent.
 
-    A run with on_duplicate="follow" is shared by many callers, so its options stay unchanged.
+    The `about` option lists those rows. A run with on_duplicate="follow" is shared by many callers, so its
+    options stay unchanged.
     """
     keys = read_row_keys(context.run.headers)
     if not keys or options.on_duplicate == "follow":
@@ -193,7 +194,7 @@ def inherit_rows(context: WorkflowContext, options: Options) -> Options:
 
 
 def _inherited(context: WorkflowContext, options: Options) -> Options:
-    """Return a child run's options, extended with the parent's deadline and its `about` option.
+    """Return a child run's options, extended with its parent's deadline and related model rows (`about`).
 
     A child opts out of the deadline with `timeout=None`. A run with on_duplicate="follow" inherits nothing.
     """
@@ -206,7 +207,10 @@ def _inherited(context: WorkflowContext, options: Options) -> Options:
 
 
 class Debounce:
-    """Merges calls with the same `key` until none arrives for `period`, or `max_wait` has passed."""
+    """The options of `debounce()`, which merges repeated calls with the same `key` into one run.
+
+    The run starts once no further call has arrived for `period`, or after `max_wait` at the latest.
+    """
 
     def __init__(self, key: str, period: timedelta | float, max_wait: timedelta | float | None) -> None:
         self.key = validators.check_identifier("debounce key", key)
@@ -214,7 +218,10 @@ class Debounce:
         self.max_wait = validators.check_optional_duration("max_wait", max_wait)
 
     def deduplication_id(self, name: str) -> str:
-        """Build the deduplication id from the workflow name and the key; hash it if it is too long."""
+        """Combine the workflow name and the debounce key into the id that merged calls share.
+
+        An id that would be too long is hashed.
+        """
         own = json.dumps([name, self.key], ensure_ascii=False)
         return own if len(own.encode()) <= validators.MAX_BYTES else sha256(own.encode()).hexdigest()
 

@@ -58,9 +58,9 @@ from django_durable.workflows.runtime.guards import warn_about_arguments
 
 
 def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]:
-    """Return the fingerprints with a suffix such as ".2" on repeats, so that each is a distinct key.
+    """Make a list of argument hashes unique by adding a suffix such as ".2" to repeats, and return it.
 
-    `seen` counts how often each fingerprint has occurred so far, and is updated.
+    `seen` counts how often each hash has occurred so far, and is updated.
     """
     keys = []
     for fingerprint in fingerprints:
@@ -70,7 +70,7 @@ def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]
 
 
 def are_same_calls(keys: list[str], others: list[str]) -> bool:
-    """Return whether two lists of argument fingerprints are equal, ignoring repeat suffixes like ".2"."""
+    """Return whether two lists of argument hashes are equal, ignoring the suffixes (".2") of repeats."""
     return [key[:LENGTH] for key in keys] == [key[:LENGTH] for key in others]
 
 
@@ -94,9 +94,11 @@ class Enqueue(NamedTuple):
     def fingerprint(self, texts: Sequence[str], recorded: Collection[str]) -> str:
         """Return a hash by which a replay or a retry can recognize this enqueue.
 
-        The hash covers the workflow's name, the run's id if the caller chose one, and the JSON arguments in
-        `texts`. An earlier execution may have hashed the same enqueue differently, as with a previous
-        SECRET_KEY. If such a hash is among the `recorded` ones, return it instead.
+        It covers the workflow's name, the run's id if the caller chose one, and the JSON arguments in
+        `texts`.
+
+        `recorded` holds the hashes in the run's history. If one of them is an older hash of the same enqueue,
+        as with a previous SECRET_KEY, return that one.
         """
         chosen_id = None if self.options is None else self.options.id
         fingerprints = iter_with_rehashed(iter_fingerprints(self.name, chosen_id, *texts))
@@ -154,7 +156,7 @@ def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
 
 
 def mark_suspended(context: WorkflowContext) -> None:
-    """Record that a task is about to wait, so that its next execution isn't mistaken for a retry."""
+    """Record that a Django task is being suspended, so that resuming it isn't mistaken for a retry."""
     state = _task_states.get(context)
     if state is not None and state.last_step > state.suspended_after:
         params = {"step": state.last_step, "seq": context.run.seq}
@@ -204,7 +206,7 @@ def _start_children(
 
 
 def _submit(context: WorkflowContext, children: Children) -> bool:
-    """Submit new child runs to the writer. Return False if it rejects them, as when their ids already exist.
+    """Submit new child runs for insertion. Return False if they are rejected, as when their ids exist.
 
     A sync workflow doesn't wait to find out. If they are rejected, it is replayed from the start instead.
     """
@@ -317,45 +319,45 @@ class TaskState:
         }
 
     def add_enqueue(self, step: int, fingerprints: list[str]) -> list[str]:
-        """Note that the task is enqueuing runs at `step`, and return a unique key for each of them.
+        """Note that the task is enqueuing runs at step number `step`, and return an identifier for each run.
 
-        The key is the fingerprint (hash) of the run's arguments, with a suffix such as ".2" if this execution
-        has already enqueued the same call.
+        `fingerprints` holds a hash of each run's arguments. The identifier is that hash, with a suffix such
+        as ".2" if the task is enqueuing the same call more than once.
         """
         with self._lock:
             self.last_step = max(self.last_step, step)
             return number_repeats(fingerprints, self._seen)
 
     def is_fixed(self, row: StoredCheckpoint) -> bool:
-        """Return whether the enqueue recorded in `row` must be replayed, even if its arguments have changed.
+        """Return whether a task must reuse the enqueue recorded in `row`, even if its arguments now differ.
 
-        That is the case if the task was suspended after the enqueue, or has already recorded the result of a
-        run that it enqueued there.
+        It must if it was suspended after that enqueue, or has already recorded the result of one of the
+        enqueued runs.
         """
         if row.fingerprints is None and self._seems_woken:
             return True
         return row.step <= self.suspended_after or not self._awaited.isdisjoint(self._ids[row.step])
 
     def runs_at(self, step: int) -> dict[str, str]:
-        """Return {argument fingerprint: run id} for runs that earlier executions enqueued at this step."""
+        """Return {hash of arguments: run id} for the runs that the task previously enqueued at this step."""
         fingerprints = self.fingerprints[step]
         return fingerprints.earlier | dict(zip(fingerprints.keys or (), self._ids[step], strict=False))
 
     @cached_property
     def runs(self) -> dict[str, str]:
-        """Maps argument fingerprints to the ids of runs that earlier executions of the task enqueued."""
+        """Maps a hash of each run's arguments to its id, for all runs that the task previously enqueued."""
         return {key: run for step in self._rows for key, run in self.runs_at(step).items()}
 
     @cached_property
     def _seems_woken(self) -> bool:
         """Whether the task seems to be resuming after a wait, rather than being retried.
 
-        Older releases didn't record this, so it is inferred from two conditions. First, the run has never
-        failed or crashed. Second, there is a sign that it has waited: the checkpoint of a wait, a message, or
-        an awaited child. The first alone would also hold after a deploy, a Snooze or a manual retry.
+        Older releases didn't record this. It is assumed if the run has never failed or crashed, and shows a
+        sign of having waited: the checkpoint of a wait, a message, or an awaited child.
         """
         if self._run.attempt or self._run.claims > 1:
             return False
+        # Require a sign of a wait, since a deploy, a Snooze or a manual retry leaves no failure either.
         if self._has_recorded_wait:
             return True
         messages = Message.objects.using(self._using).filter(workflow_id=self._run.id)
@@ -372,7 +374,7 @@ class TaskState:
         }
 
     def _add_missing_keys(self) -> None:
-        """Compute the fingerprints that older releases didn't store, from the enqueued runs' arguments."""
+        """Compute the argument hashes that older releases didn't store, by reading the enqueued runs."""
         steps = [step for step, each in self.fingerprints.items() if each.keys is None and self._ids[step]]
         if not steps:
             return

@@ -151,7 +151,7 @@ def _decode(rows: Rows, default: Any) -> Any:
 
 
 def read_events(run_id: str, using: str) -> dict[str, Any]:
-    """Return all events that a run has set, by key."""
+    """Return {event name: value} for all events that a run has set."""
     found = Event.objects.using(using).filter(workflow_id=run_id).order_by("key")
     return {event.key: serializer.decode(event.value, event.serialization) for event in found}
 

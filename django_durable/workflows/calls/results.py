@@ -209,8 +209,8 @@ def find_runs_behind(
 ) -> dict[str, exceptions.InvalidOption]:
     """Return {run id: error to raise} for those of `ids` that can't start until the calling run has ended.
 
-    Such a run is waiting for its turn after the calling run, as with `ordered=True` or on_duplicate="follow".
-    Waiting for its result would be a deadlock.
+    `ordered=True` and on_duplicate="follow" can queue a run behind the calling run in this way. Waiting for
+    its result would be a deadlock.
     """
     if context is None:
         return {}
@@ -244,11 +244,11 @@ def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
 
 
 def await_result_outside(workflow_id: str, using: Callable[[], str], seconds: float | None) -> Operation:
-    """Wait for a run's result outside a workflow function.
+    """Wait for a run's result outside a workflow function, for up to `seconds`.
 
-    Raise WaitInTransaction if the run hasn't ended and the caller is inside `atomic()`. `using` returns the
-    run's database alias. It is a function because it may need a query, which must be put off until this
-    generator runs.
+    Raise WaitInTransaction if the run hasn't ended and the caller is inside `atomic()`.
+
+    `using` is a function that returns the run's database alias. It may query, so it is called lazily.
     """
     if seconds is None:
         check_not_own_run(enclosing_workflow(), [workflow_id], "result()")

@@ -39,12 +39,10 @@ def wait_for(
 ) -> Operation:
     """Call `poll` repeatedly and return the value that it finds, or TIMED_OUT once `until` has passed.
 
-    `poll` returns a `Wait` or a `Pause` to say that there is no value yet. If `poll` is None, just sleep.
-    `expected` describes what the run is waiting for, if the caller already knows, so that the poll itself can
-    suspend the run.
-
-    In a workflow function, `until` is a Unix time on the database's clock. Elsewhere, `context` is None and
-    `until` is a `time.monotonic()` value.
+    * `context` is None outside a workflow function.
+    * `poll` returns a `Wait` or a `Pause` while there is no value yet. Pass None to just sleep.
+    * `until` is a Unix time on the database's clock, or a `time.monotonic()` value if `context` is None.
+    * `expected` describes what the run is waiting for, if known, so that the poll itself can suspend the run.
     """
     for attempt in count(1):
         if context is None:
@@ -92,7 +90,10 @@ def database_time(context: WorkflowContext) -> float:
 
 
 def start_timer(context: WorkflowContext, number: int, name: str, seconds: float) -> float:
-    """Return the Unix time at which a timer ends. The first call computes and records it."""
+    """Return the Unix time at which a sleep or a timeout of `seconds` ends.
+
+    The time is recorded as step `number`, so that a replay gets the same one.
+    """
     recorded = context.find(number, name)
     if recorded is not None:
         return float(recorded.output or 0)
@@ -121,7 +122,7 @@ def sleep(delay: timedelta | float) -> DurableCall:
 
 
 def _only_replays(context: WorkflowContext, number: int) -> bool:
-    """Return whether the history shows that this sleep was over before the current execution began."""
+    """Return whether the sleep at step `number` was already over when the worker claimed the run."""
     recorded = context.history.get(number)
     if recorded is None or recorded.name != SLEEP:
         return False

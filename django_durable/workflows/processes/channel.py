@@ -111,8 +111,8 @@ class Environment(NamedTuple):
 class Target(NamedTuple):
     """Describes the step or task that a task process should execute, and its time and memory limits.
 
-    The process imports `module`, restores the run's context, and then runs `bind(args, kwargs)()`. `bind`
-    must be picklable.
+    `bind` is a picklable function that takes (args, kwargs) and returns the callable to execute. The process
+    first imports `module` and restores the run's context.
     """
 
     kind: str

@@ -96,9 +96,9 @@ def _build_target(step: StepDeclaration) -> Target:
 
 
 def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    """Call the target in a task process, as the current step, and return its value or raise its error.
+    """Call a step or task in a task process, and return its value or raise its error.
 
-    Kill the process if the run's execution ends first, as when it is cancelled or another worker takes over.
+    Kill the process if the run must stop first, as when it is cancelled or another worker takes over.
     """
     context = enclosing_workflow()
     pickled = _pickle_call(target, args, kwargs)
@@ -144,7 +144,7 @@ async def acall_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[s
 
 
 def _unpack(target: Target, ending: ProcessEnding) -> Any:
-    """Return the value of the call, or raise its error."""
+    """Return the value that an isolated step or task sent back, or raise an error that says how it failed."""
     result = ending.result
     if not ending.was_forked:
         raise exceptions.StepNotLoaded(target.name, NO_FORK_SERVER, target.kind)
@@ -199,15 +199,17 @@ class ProcessEnding(NamedTuple):
 def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], None]) -> ProcessEnding:
     """Make the call in a task process, and try again if the process fails to start or gets a stop signal.
 
-    These tries don't count as attempts. They are limited to MAX_LOSSES, because the called code may itself be
-    the cause. If the worker is shutting down, raise WorkerStopping to leave the run to another worker.
-    `check` is called regularly, and raises to abort the call.
+    These tries don't count toward `max_attempts`. If the worker is shutting down, raise WorkerStopping to
+    leave the run to another worker.
+
+    The function `check` is called regularly, and may raise to abort the call.
     """
     context = enclosing_workflow()
     calls = 0
     while True:
         ending = ProcessCall(target, check).run(pickled)
         calls += 1
+        # The tries are limited because the called code may itself be the cause.
         if not ending.is_interrupted or calls >= MAX_LOSSES:
             return ending
         pause = LOSS_BACKOFF.delay(calls)

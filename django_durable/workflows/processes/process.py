@@ -91,7 +91,10 @@ def is_task_process() -> bool:
 
 @contextmanager
 def pausing_timeouts() -> Iterator[None]:
-    """In a task process, don't count the block's time against the timeouts of the current sync call."""
+    """Pause the timeouts of the current isolated step or task for the duration of the block.
+
+    This is for sync code in a task process. Outside a task process, it does nothing.
+    """
     if (worker := _worker_link.get()) is None:
         yield
         return
@@ -338,7 +341,10 @@ class CallServer:
         return started
 
     def _execute(self, call: IsolatedCall, references: list[Reference], started: float) -> bytes:
-        """Make the call, and encode its result. A value that can't be pickled counts as an error."""
+        """Call the isolated step or task, and return the encoded message that reports its value or error.
+
+        A value that can't be pickled is reported as an error.
+        """
         _worker_link.set(self._worker)
         try:
             value = _call_in_context(call, references, started, self._worker.guard_connection_wait)

@@ -133,9 +133,9 @@ class LogSender:
         self.record_keys()
 
     def record_keys(self) -> None:
-        """For each forwarded log handler, store the key by which the worker finds its own copy.
+        """For each forwarded log handler, store a description by which the worker finds its own copy.
 
-        Keys depend on a handler's configuration, so call this again after logging has been reconfigured.
+        It depends on the handler's configuration, so call this again after logging has been reconfigured.
         """
         for owner in compat.get_loggers():
             for key, handler in _identify_handlers(owner).items():

@@ -35,7 +35,10 @@ def list_descendants(parent: int) -> list[ProcessInfo]:
 
 
 def measure_memory(pids: list[int], limit: int) -> int:
-    """Return the total memory of these processes in bytes. Below `limit`, it may be an overestimate."""
+    """Return the total memory of these processes in bytes.
+
+    An exact measurement is slow, so return a quick upper bound if that is within `limit` bytes.
+    """
     sizes = [_sum_fields(f"/proc/{pid}/status", RESIDENT) for pid in pids]
     if sum(sizes) <= limit:
         return sum(sizes)

@@ -39,7 +39,10 @@ class Exit(NamedTuple):
 
 
 def fork_process(function: Callable[[], None], *, closing: socket.socket) -> int:
-    """Call `function` in a new process that leads its own session, and return the process id."""
+    """Call `function` in a new process that leads its own session, and return the process id.
+
+    The new process first closes its copy of the socket `closing`.
+    """
     pid = os.fork()
     if pid:
         return pid
@@ -81,7 +84,7 @@ def _adopt_orphans() -> None:
 
 
 def _guard(lifeline: socket.socket, child: int, out_of_memory: threading.Event) -> None:
-    """Kill the task process when it exceeds its memory limit or the worker closes `lifeline`."""
+    """Kill the task process if it exceeds its memory limit, or if the worker closes the socket `lifeline`."""
     inbox = Inbox(lifeline)
     limit = 0
     pause = 0.0

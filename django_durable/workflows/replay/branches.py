@@ -147,7 +147,7 @@ def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:
 
 @contextmanager
 def cancelled_when(loss: Callable[[], BaseException | None]) -> Iterator[None]:
-    """Poll `loss()` during the block. If it returns an error, cancel the block and raise that error."""
+    """Call `loss()` regularly. If it returns an error, cancel the async block and raise that error."""
     loop = asyncio.get_running_loop()
     task = asyncio.current_task()
     reason: BaseException | None = None
@@ -253,10 +253,10 @@ class ResultOrder:
         return number in self._indexes
 
     def take_index(self, numbers: Sequence[int]) -> int:
-        """Return a call's position among the recorded calls, ordered by the time at which they finished.
+        """Return a call's position among the recorded calls, in order of completion, or UNRECORDED.
 
-        Return UNRECORDED if the history has no result for it. `numbers` are the call's step numbers. If
-        several have a result, the last to finish gives the position, and the others are marked as delivered.
+        `numbers` are the call's step numbers. A call such as `gather()` has several. The last of them to
+        finish gives the position, and later results no longer wait for the others.
         """
         if len(numbers) == 1:
             return self._indexes.get(numbers[0], UNRECORDED)

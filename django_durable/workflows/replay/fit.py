@@ -45,7 +45,7 @@ logger = logging.getLogger("django_durable.bodies")
 class ReplayState(Protocol):
     """The attributes of `WorkflowContext` that `Fit` uses to compare a replay with the run's history.
 
-    `Fit` only reads them, except for `broken_by`, where it stores the error that ends the execution.
+    `Fit` only reads them, except for `broken_by`, where it stores the error that stops the replay.
     """
 
     is_dry_run: ClassVar[bool]
@@ -67,7 +67,7 @@ class ReplayState(Protocol):
 class Fit:
     """Checks that a replayed workflow function makes the calls that are recorded in its run's history.
 
-    On a mismatch, it stores an error in `context.broken_by`, which ends the execution.
+    On a mismatch, it stops the replay by storing an error in `context.broken_by`.
     """
 
     def __init__(self, context: ReplayState) -> None:
@@ -78,7 +78,10 @@ class Fit:
         self._lock = asyncio.Lock()
 
     def reject_call(self, number: int, recorded: str, called: str) -> NoReturn:
-        """End the execution, because the workflow's call at step `number` differs from the recorded one."""
+        """Stop the replay with an error, because the call at step `number` differs from the recorded one.
+
+        `recorded` is the name in the history, and `called` is the name of the call that was made instead.
+        """
         context = self._context
         if recorded.startswith(PATCH):
             context.broken_by = UnknownPatch(context.run.id, number, recorded, f"calls {called!r} there")
@@ -108,7 +111,7 @@ class Fit:
             raise self._context.broken_by
 
     def check_branches(self) -> None:
-        """End the execution if this replay has failed to start a recorded asyncio task or `keyed()` block.
+        """Stop the replay with CallLeftBehind if it has skipped a recorded asyncio task or `keyed()` block.
 
         This is checked before the run ends or is suspended.
         """
@@ -123,7 +126,7 @@ class Fit:
     def check_end(self) -> None:
         """After the workflow function has returned, check for recorded calls that it didn't repeat.
 
-        A skipped asyncio task or patch() ends the execution with an error. Other skipped calls log a warning.
+        A skipped asyncio task or patch() is an error. Other skipped calls only log a warning.
         """
         context = self._context
         self.check_branches()
@@ -140,18 +143,18 @@ class Fit:
         return list(filter(self._is_skipped, self._context.history.values()))
 
     def find_later_call(self, *, is_from_group: bool) -> StoredCheckpoint | None:
-        """Return a recorded call which shows that an earlier execution got further than this failed replay.
+        """Return a recorded call which shows that the run once got further than this failed replay, or None.
 
-        Return None if there is none. Ignore calls in `keyed()` blocks, and those of unfinished asyncio tasks,
-        which may just be slower this time. If the error came from an exception group (`is_from_group`), also
-        ignore code that has started tasks, because a failing TaskGroup may have interrupted it.
+        `is_from_group` says whether the replay's error came from an exception group.
         """
         scopes = self._context.branches.get_unfinished().values()
         unfinished = {branch for scope in scopes for branch in scope.branches}
         for row in self.find_skipped():
             owner = self._find_owner(row)
+            # `keyed()` blocks may come in any order, and an unfinished task may just be slower this time.
             if owner is None or is_keyed(owner.name) or owner in unfinished:
                 continue
+            # A failing TaskGroup may have interrupted the code that started its tasks.
             if not (is_from_group and owner.tasks):
                 return row
         return None
@@ -204,13 +207,10 @@ class Fit:
         return True
 
     def _find_busy(self, rows: Iterable[StoredCheckpoint]) -> set[Branch]:
-        """Return the branches (asyncio tasks) that are still working, and may yet replay the calls in `rows`.
-
-        Leave out a branch that is only waiting for a timer or I/O after starting a task that the history
-        doesn't know. The task's function may have been renamed, in which case it would repeat the recorded
-        calls instead of replaying them.
-        """
+        """Return the branches (asyncio tasks) that are busy and may yet replay the calls in `rows`."""
         context = self._context
+        # Leave out a branch that only waits for a timer or I/O after starting a task that isn't in the
+        # history. That task's function may have been renamed, and would then repeat the recorded calls.
         new = self._waiting - {get_branch_name(row.key) for row in context.history.values()}
         return context.branches.find_busy() | {
             branch
@@ -219,7 +219,7 @@ class Fit:
         }
 
     def _stop_at_first(self, rows: Iterable[StoredCheckpoint]) -> None:
-        """End the execution with CallLeftBehind if the replay has skipped one of these recorded calls.
+        """Stop the replay with CallLeftBehind if it has skipped one of these recorded calls.
 
         A call doesn't count as skipped while the asyncio task that should make it is still working.
         """

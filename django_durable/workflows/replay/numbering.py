@@ -136,10 +136,10 @@ class NumbersInOrder:
         return number
 
     def _find_unkeyed(self, branch: Branch, call: int) -> int | None:
-        """Return the step number of this call if it has a checkpoint without a key, or else None.
+        """Return the step number of a call that was recorded by its number alone, or else None.
 
-        Checkpoints have no key until an asyncio task or a `keyed()` block makes its first call. Up to that
-        point, the workflow function's nth call simply has the number n.
+        Calls are recorded that way until an asyncio task or a `keyed()` block makes its first call. Up to
+        that point, `call`, the call's position in the workflow function, is also its step number.
         """
         recorded = None if branch.name else self._history.get(call)
         return call if recorded is not None and recorded.key is None else None
@@ -188,7 +188,10 @@ class RecordedBranches:
         return tasks[0] if tasks else None
 
     def comes_next(self, name: str, caller: Branch) -> bool:
-        """Return whether, according to the history, `caller` starts the asyncio task `name` next."""
+        """Return whether the history shows that `caller` starts the asyncio task `name` next.
+
+        `caller` is the call sequence of the workflow function or of one of its tasks.
+        """
         # The first record of a wait may be its timer, which has the second number.
         numbers = [self._numbers.get(caller.build_key(caller.calls + ahead), LAST) for ahead in (1, 2)]
         numbers.append(self._first.get(self.find_next_task(caller) or "", LAST))
@@ -255,7 +258,7 @@ class Numbering:
     def _scope(self) -> TaskScope | None:
         """The `TaskScope` of the current asyncio task or `keyed()` block.
 
-        It is None if there is no scope, or if the scope belongs to another execution.
+        It is None if there is no scope, or if the scope was inherited from another run or an earlier replay.
         """
         scope = scope_here.get()
         return scope if scope is not None and scope.numbering is self else None
@@ -282,13 +285,12 @@ class Numbering:
         return self._find_branch(scope)
 
     def _settle(self, scope: TaskScope, kind: str | None = None) -> None:
-        """Decide whether to number the calls inside an `asyncio.wait_for()` separately from its caller's.
+        """Decide whether the task of an `asyncio.wait_for()` in Python 3.11 numbers its calls separately.
 
-        Python 3.11 runs the awaited coroutine in a new task, which `scope` describes. That task shares its
-        caller's branch if the history was recorded without such a task, as on Python 3.12.
+        It shares its caller's numbering if the history was recorded without such a task, as on Python 3.12.
 
-        This is called before the task makes a durable call, or starts a subtask that runs the function
-        `kind`. If neither branch has such a subtask in the history, the decision is postponed.
+        `scope` describes the task. `kind` is None if it is about to make a durable call, or else names the
+        function that it is about to start as a subtask.
         """
         if (wait := scope.wait_for) is None:
             return
@@ -296,6 +298,7 @@ class Numbering:
         caller = wait.caller.branch
         name = scope.branch.name
         recorded = self._recorded
+        # If neither branch has such a subtask in the history, the decision is postponed.
         if not recorded.comes_next(name, caller) and (kind is None or recorded.has_task(caller.name, kind)):
             wait.parent.kinds[wait.kind] -= 1
             scope.branch = caller
@@ -326,11 +329,13 @@ class Numbering:
         return branch
 
     def _resume_task(self, caller: Branch, kind: str, starting: str | None) -> Branch | None:
-        """Return the recorded branch of an `asyncio.wait_for()` that Python 3.11 ran as a task, or None.
+        """Recreate the call sequence of an `asyncio.wait_for()` that Python 3.11 ran as a separate task.
 
-        Newer versions start no task, so the branch is recreated here. That happens only if the history shows
-        that `caller` next started a task for the function `kind`. If `starting` names a function, that task
-        must also have started a subtask for it.
+        Newer versions start no task there, but must still replay its calls. Return its `Branch` if the
+        history shows the following, or else None:
+
+        * The calling branch, `caller`, next started a task for the function named `kind`.
+        * That task started a subtask for the function named `starting`, if one is given.
         """
         recorded = self._recorded
         name = recorded.find_next_task(caller) or ""
@@ -346,7 +351,7 @@ class Numbering:
     def find_nearest(self, name: str) -> Branch | None:
         """Return the `Branch` (the call sequence of an asyncio task or `keyed()` block) with this name.
 
-        If this execution hasn't started it, return its nearest ancestor that has started, or None.
+        If this replay hasn't started it, return its nearest ancestor that has started, or None.
         """
         while name not in self.branches and "/" in name:
             name = name.rpartition("/")[0]
@@ -388,7 +393,7 @@ class Numbering:
         return self._order is not None
 
     def ordinals(self, numbers: tuple[int, ...]) -> tuple[int, ...]:
-        """Return the position of each given step among this execution's calls, counting from 1.
+        """Return the position of each step number in the order in which the calls were made, counting from 1.
 
         For example, if a replay makes its calls in the order 1, 3, 2, then step 3 has position 2. That can
         happen with asyncio tasks or `keyed()` blocks. The positions show which calls came after a failure,
@@ -397,10 +402,10 @@ class Numbering:
         return numbers if self._order is None else tuple(self._order[number] for number in numbers)
 
     def taken_from(self, ordinal: int) -> list[int]:
-        """Return the step numbers of all the calls that this execution made from position `ordinal` onward.
+        """Return the step numbers of the nth durable call and all later ones, for n = `ordinal`.
 
-        Positions count from 1; see `ordinals()`. A retry uses the result to delete the checkpoints of calls
-        that were made after a failure.
+        Calls count from 1; see `ordinals()`. A retry uses the result to delete the checkpoints of calls that
+        were made after a failure.
         """
         return list(self._order or ())[ordinal - 1 :]
 

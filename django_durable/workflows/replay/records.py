@@ -86,7 +86,10 @@ class Raised(NamedTuple):
 
 
 def converted(operation: Operation, becomes: Callable[[Any], Any]) -> Operation:
-    """Run the operation and apply `becomes` to its value. Errors pass through."""
+    """Run a durable call's generator, and return its value as converted by the function `becomes`.
+
+    An error (`Raised`) is returned unchanged.
+    """
     value = yield from operation
     return value if isinstance(value, Raised) else becomes(value)
 
@@ -154,11 +157,12 @@ def idempotency_key(run: Run, number: StepNumber, name: str) -> str:
 
 
 def build_idempotency_key(run_id: str, restarts: int, number: int, call_key: str | None, name: str) -> str:
-    """Build a step's idempotency key from the run's id, the step's number and its name.
+    """Build a step's idempotency key from these parts, in addition to the run's id:
 
-    The name is needed because a retry or a rewind may give the number to another step. A call in an asyncio
-    task may get a different number after a crash, so its `call_key` replaces the number. `restarts` is
-    included because numbering starts over after continue_as_new().
+    * `restarts`, how often continue_as_new() has restarted the run and its step numbers.
+    * `number`, the step number. In an asyncio task, that can change after a crash, so `call_key`, which
+      identifies the call within its task, is used instead.
+    * `name`, the step's name, because a retry or a rewind may give the number to another step.
     """
     call = number if call_key is None else sha256(call_key.encode()).hexdigest()[:16]
     if restarts:

@@ -1,4 +1,4 @@
-"""What one execution knows about the runs that its workflow function waits for."""
+"""Tracks the child runs of a workflow function, and caches the results of the runs that it waits for."""
 
 from __future__ import annotations
 

@@ -171,10 +171,10 @@ def step_number() -> int | None:
 
 
 def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
-    """Throttle a workflow function that catches the error that ended its execution and keeps making calls.
+    """Throttle a workflow function that keeps making calls after catching the exception meant to stop it.
 
-    `refusals` counts its rejected calls. When that reaches REFUSALS, log an error and begin to delay each
-    one.
+    `reason` is that exception, and `refusals` counts the calls rejected since. When the count reaches
+    REFUSALS, log an error and begin to delay each call.
     """
     if refusals == REFUSALS:
         logger.error(STILL_RUNNING, run.name, run.id, reason)
@@ -194,7 +194,10 @@ class Mailbox:
     sent_at_call: int | None = None  # how many step numbers a sync body had taken after its last send()
 
     def is_empty(self, topic: str) -> bool:
-        """Return whether the topic had no message at the last read. Any message sent since wakes the run."""
+        """Return whether the cache shows no unread message on this topic.
+
+        A stale answer is harmless, because a new message wakes the run.
+        """
         return self.topics is not None and topic not in self.topics
 
     def forget_topics(self) -> None:
@@ -214,19 +217,12 @@ class Throttles:
 
 
 class WorkflowContext:
-    """The state of one execution of a run. Attributes that only durable calls need are created lazily.
+    """The state of one execution of a run, that is, of one call of its workflow function by a worker.
 
-    A call gets its step number when it is made, not when it is awaited, so concurrent calls are numbered in
-    source order. Each asyncio task counts its calls separately. Only the threads that run the workflow
-    function, listed in `threads`, may make durable calls.
+    A durable call gets its step number when it is made, not when it is awaited, so concurrent calls are
+    numbered in source order. Each asyncio task counts its calls separately.
 
-    `broken_by` holds the exception that has ended the execution, for example because another worker took over
-    the run or the code no longer matches its history. Every later durable call raises it again, even if the
-    workflow function has caught it.
-
-    A sync workflow keeps running while a checkpoint or a child run is being committed, and waits for the
-    commit only when it has to. `pending_write` tracks its latest write. That is enough, because an
-    execution's writes are committed in order.
+    Attributes that only durable calls need are created lazily.
     """
 
     is_dry_run: ClassVar[bool] = False  # A dry run writes nothing.
@@ -249,6 +245,8 @@ class WorkflowContext:
 
     # The calls so far
     calls: int = 0  # how many step numbers were taken
+    # The latest write of a sync workflow, which keeps running until it needs the commit. Writes are committed
+    # in order, so earlier ones needn't be tracked.
     pending_write: Receipt | None = None
     batches_children: bool = True  # False once a batch has rejected children of this run
     # Whether the run has used on_duplicate="follow" or "replace". If it passed its own deduplication id, the
@@ -257,6 +255,8 @@ class WorkflowContext:
 
     # The end of the execution
     due: float | None = None  # the deadline on the monotonic clock
+    # The exception that has ended the execution, as when another worker took over the run or the code no
+    # longer matches its history. Every later durable call raises it again, even if it was caught.
     broken_by: BaseException | None = None
     refusals: int = 0  # how many calls have been rejected since `broken_by` was set
     was_told_to_stop: bool = False  # whether cancelled() has returned True
@@ -276,6 +276,7 @@ class WorkflowContext:
         self.using = using
         self.call_step = call_step
         self.began = time.monotonic()
+        # The threads that run the workflow function. No others may make durable calls.
         self.threads = {threading.get_ident()}
         self.given_up: dict[int, int] = {}  # step number -> `calls` when it was cancelled
         self.running_steps: dict[int, tuple[str, float]] = {}  # number -> name and start
@@ -404,7 +405,7 @@ class WorkflowContext:
         return number, self.find(number, name)
 
     def take_number(self, *, waits: bool = True) -> StepNumber:
-        """Assign and return the next step number, or raise the error that has ended the execution.
+        """Assign and return the next step number. If the workflow function must stop, raise the reason.
 
         First wait for the run's earlier writes to commit. A call that does nothing but submit another write
         can skip that wait with `waits=False`, because writes are committed in order.
@@ -434,10 +435,10 @@ class WorkflowContext:
         return recorded
 
     def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:
-        """Wrap `operation` in `NonBlocking` if an async workflow can replay it without a query.
+        """Let an async workflow replay a call on the event loop instead of a thread, if that needs no query.
 
-        It then starts on the event loop instead of a thread. Otherwise, return it unchanged. `numbers` are
-        the call's step numbers, by default the most recently assigned one.
+        Return `operation`, the call's generator, wrapped in `NonBlocking` if so, and unchanged otherwise.
+        `numbers` are the call's step numbers, by default the most recently assigned one.
         """
         if not self.is_async:
             return operation
@@ -446,13 +447,13 @@ class WorkflowContext:
         return NonBlocking(operation) if is_replay else operation
 
     def record(self, *writes: Checkpoint | Children, waits: bool = True, is_last: bool = False) -> Receipt:
-        """Submit checkpoints or new child runs to the writer, and return a `Receipt` that tracks the commit.
+        """Submit checkpoints or new child runs to be written, and return a `Receipt` that tracks the commit.
 
-        In a sync workflow, return at once, and leave it to the next durable call to wait for the commit. In
-        an async workflow, that call would block the event loop, so wait here, unless the caller passes
-        `waits=False` and awaits the receipt itself. If a write fails, the execution ends.
+        A sync workflow continues at once, and its next durable call waits for the commit. An async workflow
+        waits here, unless the caller passes `waits=False` and awaits the receipt itself. A failed write stops
+        the workflow function.
 
-        Pass `is_last` if the run's outcome is the only write to follow, so that both can share a commit.
+        Pass `is_last=True` if the run's outcome is the only write to follow, so that both can share a commit.
         """
         receipts = [Receipt(write, is_last=is_last) for write in writes]
         receipt = receipts[-1]
@@ -460,6 +461,7 @@ class WorkflowContext:
             self.writer.submit(*receipts)
         except BaseException as error:
             receipt.finish(error=error)
+        # An async workflow can't leave the wait to its next call, which would block the event loop.
         if receipt.error is not None or (self.is_async and waits):
             self.await_commit(receipt)
         if not self.is_async:
@@ -531,7 +533,7 @@ class WorkflowContext:
                 self.endings.pop(child, None)
 
     def await_commit(self, receipt: Receipt) -> None:
-        """Wait for the commit of a submitted write. A failure ends the execution."""
+        """Wait for a write to commit. If it fails, raise its error here and in later durable calls."""
         self.writer.exit_if_forked()
         try:
             receipt.wait()
@@ -580,13 +582,13 @@ class WorkflowContext:
             raise exceptions.GivenUp(f"call {number} of run {self.run.id!r} was given up")
 
     def was_given_up(self, number: int) -> bool:
-        """Return whether an earlier execution recorded this call as cancelled."""
+        """Return whether the run's history records the call with this step number as cancelled."""
         recorded = self.history.get(number)
         return recorded is not None and recorded.name == GIVEN_UP
 
     @property
     def is_ending(self) -> bool:
-        """Whether the execution is ending, so that the workflow function can no longer affect the run."""
+        """Whether the workflow function has finished or must stop, and so can no longer affect the run."""
         return self.is_over or self.is_due or self.broken_by is not None
 
     def check_live_call(self, number: int, name: str) -> None:

@@ -75,9 +75,10 @@ def _unwrap(context: WorkflowContext | None, result: Any) -> Any:
 def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = False, instead: str = "") -> Any:
     """Run a durable call and return its value, or return a coroutine if the caller must await it.
 
-    `call` is the call's name, such as "sleep()". `begin` assigns the call's step numbers and returns the work
-    to do, so calls are numbered in the order in which they are made. `instead` is the async variant that
-    error messages suggest, which by default would be "asleep()".
+    * `call` is the call's name, such as "sleep()".
+    * `begin` is a function that assigns the call's step numbers and returns the work to do. This numbers
+      calls in the order in which they are made.
+    * `instead` is the async variant for error messages to suggest. For "sleep()", it defaults to "asleep()".
     """
     return hosting.call_package_code(_perform, call, begin, is_async=is_async, instead=instead)
 
@@ -176,7 +177,7 @@ def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any,
 
 
 def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
-    """Run a call from sync code, and return its value or raise its error."""
+    """Run a durable call, such as a step or a sleep, from sync code. Return its value or raise its error."""
     if isinstance(begun, OnLoop):
         raise exceptions.AsyncBodyNeeded
     try:
@@ -349,7 +350,10 @@ async def _await(context: WorkflowContext | None, request: Any, on_cancel: Calla
 
 
 def record_loss(error: BaseException, context: WorkflowContext | None) -> None:
-    """If the error ends the execution, make every later durable call raise it, even if it was caught."""
+    """If `error` must stop the workflow function, as Suspended does, make all later durable calls raise it.
+
+    The function then can't carry on by catching it.
+    """
     if context is None or context.broken_by is not None:
         return
     if isinstance(error, LOST) or is_deploy_error(error, context.run):

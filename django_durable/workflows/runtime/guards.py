@@ -114,7 +114,10 @@ def warn_if_thread_of_body() -> None:
 
 
 def _body_waits_for_thread(innermost: FrameType | None) -> bool:
-    """Return whether this stack waits for a thread in the workflow function itself, not in a step."""
+    """Return whether a call stack shows a workflow function waiting for a thread outside any step.
+
+    `innermost` is the stack's current frame.
+    """
     waits = False
     for frame in compat.walk_stack(innermost):
         module = frame.f_globals.get("__name__", "")
@@ -179,10 +182,10 @@ def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
 
 
 def _has_steps(context: WorkflowContext, *, is_write: bool) -> bool:
-    """Return whether to warn about a query that a Django task makes outside a step.
+    """Return whether a Django task uses durable calls, so that a query outside a step deserves a warning.
 
-    Such queries are fine unless the task also makes durable calls. A write gets a warning once this execution
-    has made one. A read gets a warning if the run's history has any call other than an enqueue.
+    For a write, any durable call that the task has made so far counts. For a read, only calls in the run's
+    history count, and enqueues are ignored.
     """
     if is_write:
         return context.calls > 0

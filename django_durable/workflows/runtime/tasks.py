@@ -56,9 +56,9 @@ ITERATIONS_AFTER_WAIT = 3  # loop iterations before suspending, in which a branc
 class tasks_as_branches:
     """A context manager that gives each asyncio task of a workflow its own sequence of durable calls.
 
-    It also cancels a workflow function that would hang after its execution has ended. Exceptions such as
-    Suspended are raised only by durable calls, so a function that is awaiting something else, such as an
-    `asyncio.Queue`, would never see them.
+    It also cancels a workflow function that keeps waiting after its run has been suspended or stopped. Only
+    durable calls raise exceptions such as Suspended, so a function that is awaiting something else, such as
+    an `asyncio.Queue`, would otherwise hang.
     """
 
     def __init__(self, context: WorkflowContext) -> None:
@@ -105,10 +105,10 @@ class tasks_as_branches:
         self._timer = self._loop.call_later(CHECK_INTERVAL, self._cancel_if_unmoved, awaited, deadline)
 
     def _cancel_if_unmoved(self, awaited: set[object], deadline: float) -> None:
-        """Cancel a workflow function that is still waiting although its execution has ended.
+        """Cancel a workflow function that is still waiting although its run has been suspended or stopped.
 
-        `awaited` holds the futures that its asyncio tasks were awaiting when the execution ended. If a task
-        is now awaiting something else, it may be cleaning up, so check again later, up to `deadline`.
+        `awaited` holds the futures that its asyncio tasks were awaiting at that moment. If a task is now
+        awaiting something else, it may be cleaning up, so check again later, up to `deadline`.
         """
         if self._task.cancelling():
             return
@@ -165,8 +165,9 @@ class AsyncCall(NamedTuple):
 async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseException) -> None:
     """Record that the workflow has cancelled this call, so that a replay expects the same cancellation.
 
-    Nothing is written if the call already has a checkpoint or the execution is ending. If the cancellation
-    makes the run fail, a retry treats this call as the failed step.
+    Nothing is written if the call already has a checkpoint, or if the whole workflow function is ending.
+
+    `cancel` is the CancelledError. If it makes the run fail, a retry treats this call as the failed step.
     """
     context.record_failure(cancel, (call.number,))
     discard_result(context, call)
@@ -211,7 +212,7 @@ def _write(statement: str, context: WorkflowContext, number: int, **values: obje
 
 
 class IgnoreControlFlow:
-    """An event loop exception handler that ignores the exceptions that end an execution, such as Suspended.
+    """An event loop exception handler that ignores exceptions meant to stop a workflow, such as Suspended.
 
     It passes all others to the loop's previous handler.
     """

@@ -1,10 +1,11 @@
 """Runs blocking work on threads for async code, and keeps a run from ending while that work continues.
 
-A thread can't be interrupted, so a cancelled durable call waits for its thread to finish. A cancelled
-`asyncio.to_thread()` or `sync_to_async()` doesn't wait, and its function keeps running. Their executors
-therefore register each call with `track_call()`, and an execution ends only after `wait_for_threads()`.
-Otherwise that function could overlap with the run's undo or failure handler, or with a run that is waiting
-for its turn or for a concurrency limit.
+A thread can't be interrupted, so a cancelled durable call waits for its thread to finish.
+
+A cancelled `asyncio.to_thread()` or `sync_to_async()` doesn't wait, and its function keeps running. That
+function must not overlap with what follows the run, such as its undo, its failure handler, or the next run
+under `ordered=True` or a concurrency limit. Each such call is therefore registered with `track_call()`, and
+the run waits for it in `wait_for_threads()`.
 """
 
 from __future__ import annotations
@@ -43,7 +44,7 @@ logger = logging.getLogger("django_durable.bodies")
 
 
 def track_call(call: Future[R]) -> Future[R]:
-    """Track a call that runs on a thread, so that the current execution waits for it before ending."""
+    """Make the current run wait for this call on a thread before the run ends or is suspended."""
     if (context := enclosing_workflow()) is not None:
         context.thread_calls.add(call)
         call.add_done_callback(context.thread_calls.discard)
@@ -58,9 +59,9 @@ class TrackedThreads(tenants.TenantThreadPool):
 
 
 def track_temporary_loop() -> None:
-    """If the event loop is temporary, as in the test helper `drain()`, track its `asyncio.to_thread()` calls.
+    """Make the current run wait for its `asyncio.to_thread()` calls, if it is on a temporary event loop.
 
-    The run's execution then doesn't end until those calls have finished.
+    The test helper `drain()` uses such a loop, for example.
     """
     loop = asyncio.get_running_loop()
     if compat.is_temporary_loop(loop):

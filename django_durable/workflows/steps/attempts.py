@@ -96,9 +96,9 @@ class StepCall:
             yield from self.back_off(delay)
 
     def _take_start(self) -> Operation:
-        """Wait until the step's rate limit allows another attempt, and return None.
+        """Wait until the step's rate limit allows another attempt.
 
-        If that fails, as when the step's limit key or cost is invalid, return the exception.
+        Return None on success. Return the exception on failure, as when the step's `limit_key` is invalid.
         """
         try:
             yield from self.wait_for_limit(*self.step.get_key_and_cost(*self.arguments))
@@ -178,7 +178,7 @@ class StepCall:
         return StepContext(*self.get_position(), self.step.name, self.failures + 1, due, limit)
 
     def recover(self, error: BaseException) -> Operation:
-        """Return whether to repeat the call after this error without using an attempt.
+        """Return whether to repeat the step without counting this error as a failed attempt.
 
         An unrecorded call is never repeated in this way. Subclasses may wait and then return True.
         """

@@ -213,9 +213,8 @@ class BatchLoop:
     def _wait_between_batches(self, pause: float) -> Operation:
         """Sleep for `pause` seconds between two batches, then suspend the run if necessary.
 
-        The run is suspended if its queue or workflow is paused, the worker is stopping, or it has held its
-        slot for too long. The code after a `yield Wait(...)` is reached only if other asyncio tasks of the
-        workflow are still busy, and so have prevented the suspension.
+        The run is suspended if its queue or workflow is paused, if the worker is stopping, or if the run has
+        occupied a worker slot for too long.
         """
         context = self.context
         if pause:
@@ -223,6 +222,7 @@ class BatchLoop:
         elif context.is_async:
             yield Pause(0)  # Async runs share their threads.
         paused = Queue.objects.using(context.using).filter(pk=context.run.queue, paused_at__isnull=False)
+        # A `yield Wait(...)` returns only if other asyncio tasks are busy, and so prevent the suspension.
         while self.is_queue_paused or context.is_paused or context.is_worker_stopping:
             yield Wait(until=context.run.started_at)
             self.is_queue_paused = retry_on_outage(paused.exists, context.using)
@@ -234,7 +234,10 @@ class BatchLoop:
 
 
 class BatchCall(RecordedStepCall):
-    """Calls the step for one batch, with retries. On success, it saves `cursor` instead of a checkpoint."""
+    """Calls the step of `in_batches()` for one batch of rows, with retries.
+
+    On success, it saves `cursor`, the position after this batch, instead of the step's result.
+    """
 
     def __init__(self, loop: BatchLoop, keys: list[Any], cursor: Cursor) -> None:
         step, args, kwargs = loop.bound

@@ -124,7 +124,11 @@ class RecordedStepCall(StepCall):
         self.number = number
 
     def execute(self, first: ValueOrError | None = None) -> Operation:
-        """Run the step, continuing after the attempts of earlier executions, and record its result."""
+        """Call the step with retries, record its result, and return its value or its error as `Raised`.
+
+        Failed attempts from before a suspension or a crash count toward `max_attempts`. If the caller has
+        already made the first attempt, it passes that attempt's (value, error) as `first`.
+        """
         if first is None:
             self.restart_clock()
             if self.step.undo:
@@ -159,9 +163,10 @@ class RecordedStepCall(StepCall):
         return result
 
     def _store_undo(self) -> None:
-        """Store how to undo this step before its first attempt, in case the worker crashes during it.
+        """Store the step's undo function and arguments before it runs, in case the worker crashes.
 
-        An atomic step stores it in its own transaction instead, because a rollback leaves nothing to undo.
+        Do nothing for an atomic step, which stores them in its own transaction: a rollback leaves nothing to
+        undo.
         """
         if self._undo is not None and not self.step.atomic:
             self.context.commit(self._undo)
@@ -183,9 +188,10 @@ class RecordedStepCall(StepCall):
         return UserCodeRetryState(self.context.using, subject)
 
     def recover(self, error: BaseException) -> Operation:
-        """Return whether to call the step again after this error without using an attempt. If so, wait first.
+        """Handle an error that doesn't count as a failed attempt: wait until the step can be repeated.
 
-        That applies to Snooze, to an outage, and to a transaction conflict in an atomic step.
+        Such errors are Snooze, an outage, and a transaction conflict in an atomic step. Return True after the
+        wait, or False if the error does count.
         """
         context = self.context
         if isinstance(error, exceptions.Snooze):
@@ -309,7 +315,7 @@ class RecordedStepCall(StepCall):
         self.has_recorded_attempts = True
 
     def _resume(self, state: dict[str, Any]) -> Operation:
-        """Restore the failed attempts of earlier executions, and wait until the next attempt is due."""
+        """Restore the step's failed attempts from their saved `state`, and wait until the next one is due."""
         self.failures = state.get("failures", len(state["errors"]))  # Older releases kept all errors instead.
         self._retries.outages = state.get("outages", 0)
         self._recorded_errors = tuple(state["errors"][-KEPT_ERRORS:])
@@ -346,7 +352,7 @@ class RecordedStepCall(StepCall):
         return raised(error, record, self.number)
 
     def submit_checkpoint(self, checkpoint: Checkpoint) -> None:
-        """Hand the step's checkpoint to the writer, without waiting for its commit."""
+        """Submit the step's checkpoint to be written to the database, without waiting for the commit."""
         receipt = self.context.record(checkpoint, waits=False)
         self.receipt = receipt if self.context.is_async else None
 

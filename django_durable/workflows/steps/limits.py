@@ -39,9 +39,9 @@ RECHECK = 1.0  # seconds after which a call that isn't suspended notices a chang
 
 @dataclass(slots=True)
 class WaitingCalls:
-    """Caches when each step call that is waiting for a rate limit may start.
+    """Caches the times at which one rate limit will let the waiting steps of one run start.
 
-    There is one instance for each execution and limit key, so that concurrent steps can share a query.
+    This lets concurrent steps share a query.
     """
 
     dues: dict[str, float] = field(default_factory=dict)
@@ -89,7 +89,7 @@ def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
 
 
 def get_waiting_calls(context: WorkflowContext) -> dict[str, WaitingCalls]:
-    """Return this execution's step calls that are waiting for a rate limit, grouped by limit key."""
+    """Return the run's step calls that are waiting for a rate limit, grouped by their `limit_key`."""
     return {key: known for key, known in _waiting.get(context, {}).copy().items() if known.dues}
 
 
@@ -109,7 +109,7 @@ def _read_dues(request: StartRequest, using: str) -> dict[str, float]:
 
 
 def wait_in_place(key: str, cost: int, step: str) -> Operation:
-    """Wait until the rate limit of `key` lets a step start, and return that limit.
+    """Wait until the rate limit named `key` lets a step start, and return that limit.
 
     This is for steps that are called outside a workflow or inside another step, so it never suspends a run.
     """
@@ -126,12 +126,13 @@ def wait_in_place(key: str, cost: int, step: str) -> Operation:
 
 
 async def await_in_place(key: str, cost: int, step: str, unlimited: dict[str, float]) -> None:
-    """The async version of `wait_in_place()`. The wait doesn't count toward an enclosing step's timeout.
+    """Wait in async code until the rate limit named `key` lets a step start, without suspending the run.
 
-    Callers on one event loop take turns for each key, so only the first in line polls the database.
-    `unlimited` is a cache of the keys that have no limit, whose entries expire after RECHECK seconds.
+    The wait doesn't count toward an enclosing step's timeout. `unlimited` caches the names that turned out to
+    have no limit, each for RECHECK seconds.
     """
     with untimed():
+        # Of the callers on this event loop that wait for one limit, only the first polls the database.
         async with _fronts.setdefault((asyncio.get_running_loop(), key), asyncio.Lock()):
             if time.monotonic() >= unlimited.get(key, -math.inf):
                 limit = await adrive(None, wait_in_place(key, cost, step), lambda: None)

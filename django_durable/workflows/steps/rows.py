@@ -113,7 +113,7 @@ class MatchingRows:
 
 
 class SelectedRows:
-    """The rows whose keys `enqueue_selection()` has stored with the run."""
+    """The model rows for `in_batches()` whose primary keys `enqueue_selection()` has stored with the run."""
 
     def __init__(self, selection: Selection, context: WorkflowContext) -> None:
         self.selection = selection

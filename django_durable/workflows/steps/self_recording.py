@@ -66,7 +66,7 @@ def mark_as_begun() -> None:
 
 
 def has_begun() -> bool:
-    """Return whether this or an earlier execution of the run has marked the current step as begun."""
+    """Return whether `mark_as_begun()` was called for the current step, even by a worker that crashed."""
     context = get_run_context()
     runs = WorkflowStatus.objects.using(context.using)
     return bool(runs.filter(pk=context.run.id, headers__contains={BEGUN_HEADER: _identify_step()}).exists())
@@ -101,6 +101,8 @@ class OwnCheckpoint:
 
         Raise CommittedBefore if the stored checkpoint has a different result, and Superseded if this worker
         no longer owns the run.
+
+        `statement` names the SQL statement to use, and `more` holds any extra parameters for it.
         """
         context = self._context
         params = self._params
@@ -195,17 +197,17 @@ class _SelfRecordingCall(RecordedStepCall):
 
 
 def retry_later(step: str, due: float, error: str) -> None:
-    """End this execution after a failed attempt, and schedule the run's retry for the Unix time `due`.
+    """Stop the run after a failed attempt, and send it to the back of its queue to retry at Unix time `due`.
 
-    The run then joins the back of its queue. When the retry replays this call, it simply returns, even if an
-    operator has started the retry early. The exception is a replay after a crash: the delay may never have
-    been stored, so the run is deferred until `due` again.
+    `step` is the name of the failed step, and `error` is its serialized exception. When the retry replays
+    this call, it simply returns, even if an operator has started the retry early.
     """
     context = required("retry_later()")
     run = context.run
     seconds = to_seconds("the delay of a retry", max(due - time.time(), 0))
     is_replay = context.numbering.last in context.history
     context.take_number()  # A worker of version 0.4.0 records a sleep here.
+    # After a crash, the delay may never have been stored, so even a replay defers the run until `due`.
     if not is_replay:
         facts = {"step": step, "attempt": run.attempt + 1, "max_attempts": None, "next_in": seconds}
         cause = serializer.decode_error(error)
