@@ -1,1 +1,1 @@
-"""Claims queued runs for a worker, within the limits of their queues, partitions and keys."""
+"""Claims queued runs for a worker, within the limits of their queues, partitions and limit keys."""

@@ -83,9 +83,9 @@ class QueueHints:
         return self.skip_peer_wait_until <= time.monotonic() < self.contended_until
 
     def record_served(self, groups: Iterable[str]) -> None:
-        """Record which groups of a fair queue have just had a run claimed.
+        """Record which partitions or limit keys (`groups`) of a fair queue have just had a run claimed.
 
-        Groups take turns in rounds. A new round starts when a group is served for the second time.
+        Later claims prefer the others. The record is cleared when one of them gets a second run.
         """
         served = self.served.copy()  # The last claim's planner still refers to the old set.
         self.served = served
@@ -131,7 +131,7 @@ class Claimer:
 
     @identity.setter
     def identity(self, identity: WorkerIdentity) -> None:
-        """Set the worker's identity. Drop the cursors if that changes which runs the worker may start."""
+        """Set the worker's identity. If it may now start other runs, reread the queues from the front."""
         if identity.ready != self._identity.ready:
             self.cursors.reset(identity.paused)
             self.wake_cursors.reset(identity.paused)
@@ -178,10 +178,10 @@ class Claimer:
         return found
 
     def _record_work(self, queues: Sequence[str], rows: Rows, horizon: float | None) -> set[str]:
-        """Return the queues in which a poll found queued runs, or suspended runs that are due.
+        """Save the result of a poll (`rows`) in `hints`, and return the queues that have work.
 
-        `rows` is the poll's result. Also remember each queue's limits and when its next suspended run is due.
-        `horizon` is how many seconds ahead the poll looked, or None if it had no such bound.
+        A queue has work if it has queued runs, or suspended runs that are due. `horizon` is how many seconds
+        ahead the poll looked for runs that will wake, or None if it had no such bound.
         """
         found = set()
         for queue in queues:
@@ -241,11 +241,10 @@ class Claimer:
     ) -> ClaimResult:
         """Claim runs from a queue, commit, and return a `ClaimResult`.
 
-        Take up to `slots` runs that can start now, and prefetch up to `ahead` more (see `can_claim_ahead`).
-
-        `batch` has SQL statements to execute first, in the same transaction (see `can_share`). More slots may
-        become free while they execute, so a claim that uses the planner then calls `count_slots` to get the
-        current number.
+        * `slots`: the maximum number of runs to claim for starting now.
+        * `ahead`: how many more runs to prefetch (see `can_claim_ahead()`).
+        * `batch`: SQL statements to execute first, in the same transaction (see `can_share()`).
+        * `count_slots`: returns the current number of free slots, which may grow while `batch` executes.
 
         Raise RuntimeError if this is called inside atomic().
         """
@@ -311,9 +310,10 @@ class Claimer:
     def _choose_reader(self, claim: Claim, *, with_batch: bool) -> tuple[Reader, list[Rows]]:
         """Choose whether this claim reads the queue from its front or from remembered positions (cursors).
 
-        Return (reader, poll results). The poll results are usually an empty list. But if the claim is sent
-        with the worker's pending writes (`with_batch`), a poll for newly queued runs may be sent along too,
-        and its rows appear in that list afterward.
+        `with_batch` says that the claim is sent together with the worker's pending writes. A poll for newly
+        queued runs may then be sent too.
+
+        Return (reader, list that will hold the results of that poll). Without a poll, the list is empty.
         """
         limits = self.hints[claim.queue].limits
         if limits is None or not self.cursors.is_used_for(claim.queue):
@@ -486,7 +486,10 @@ class Claimer:
             result.runs.remove(run)
 
     def _warn_of_long_locks(self, queue: str, result: ClaimResult) -> None:
-        """Warn once about each queue or limit key that has stayed locked for over LONG_LOCK seconds."""
+        """Log a warning if another transaction has locked the queue or a limit key for too long.
+
+        Each lock is reported once, after LONG_LOCK seconds.
+        """
         hints = self.hints[queue]
         now = time.monotonic()
         is_queue_locked = result.peer_at_work and result.planner is None

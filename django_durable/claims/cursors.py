@@ -103,7 +103,7 @@ class CursorSwitch:
         self._has_warned = False
 
     def forget(self, queue: str | None = None) -> None:
-        """Drop the cursors of this queue, or of all queues, so that the next read starts at the front."""
+        """Forget the read positions of this queue, or of all queues, so that reads start at the front."""
         raise NotImplementedError
 
     def reset(self, paused: tuple[str, ...]) -> None:
@@ -116,7 +116,10 @@ class CursorSwitch:
         self.forget()
 
     def use_during_pause(self, queue: str) -> None:
-        """Turn cursors on for a queue until the next `reset()`, to skip the runs of paused workflows."""
+        """Remember read positions for this queue, so that claims don't rescan the runs of paused workflows.
+
+        This lasts until the next `reset()`.
+        """
         self._needed_for_pause.add(queue)
 
     def build_lag_check(self, queues: Iterable[str]) -> list[Statement]:
@@ -128,7 +131,10 @@ class CursorSwitch:
         return [("select_vacuum_lag", {})] if is_auto else []
 
     def with_fallback(self, queues: Sequence[str], read: Callable[[], T]) -> T:
-        """Call `read`. If the server rejects its SQL, turn off these queues' cursors and call it again."""
+        """Call `read()`, which queries these queues, and return its result.
+
+        If the server rejects the SQL for remembered read positions, turn them off for these queues and retry.
+        """
         try:
             return read()
         except Error as error:
@@ -145,7 +151,7 @@ class CursorSwitch:
         return result
 
     def is_allowed_for(self, queue: str) -> bool:
-        """Return whether the queue may get cursors.
+        """Return whether reads of this queue are allowed to start at remembered positions (cursors).
 
         Cursors are never used inside atomic(), because polls miss the writes of their own transaction.
         """
@@ -160,9 +166,10 @@ class CursorSwitch:
     def choose(self, queues: Iterable[str], dead_rows: int, horizon_age: int) -> None:
         """Turn cursors (remembered read positions) on for these queues if vacuum is far behind.
 
-        Vacuum is far behind if the table has many dead rows and an old transaction prevents their removal.
-        `horizon_age` is the age of the xmin horizon, in transactions. Also turn cursors off for any queue
-        that hasn't needed them for KEEP_FOR seconds.
+        That is judged by `dead_rows`, the number of dead rows in the table of runs, and `horizon_age`, the
+        age in transactions of the oldest snapshot that blocks vacuum.
+
+        Also turn cursors off for any queue that hasn't needed them for KEEP_FOR seconds.
         """
         now = time.monotonic()
         if dead_rows >= MANY_DEAD_ROWS and horizon_age >= OLD_HORIZON:
@@ -204,13 +211,13 @@ class TimerCursors(CursorSwitch):
     def begin_read(self, queues: Iterable[str]) -> float | None:
         """Prepare to query these queues' timers, and return how many seconds ahead the query should look.
 
-        Return None, meaning no bound, if cursors are off for all of these queues. This also discards the
-        cursors periodically, so that the query starts from the beginning and finds any missed timers.
+        Return None, meaning no bound, unless one of the queues needs a narrow time range to skip dead rows.
         """
         now = time.monotonic()
         self._read_at = now
         if not any(map(self.is_used_for, queues)):
             return None
+        # Periodically search from the beginning, to find any timers that were missed.
         if now >= self._full_pass_at:
             self.forget()
             self._full_pass_at = now + max(settings().full_discovery_interval, COMMIT_MARGIN)
@@ -254,12 +261,12 @@ class Cursors(CursorSwitch):
         self._polled_at: dict[str, float] = {}
 
     def record_listing(self, queue: str, groups: int) -> None:
-        """Record how many groups (partitions or limit keys) a claim had to list to find runs in this queue.
+        """Record how many partitions and limit keys (`groups`) a claim had to list to find runs to start.
 
-        After two long listings in a row, turn on cursors, which remember where each group's runs are. A
-        single long listing is normal for a fair queue whenever all groups have had a turn, and is cheaper
-        than maintaining cursors.
+        If two claims in a row list many, start remembering where the runs of each one are in this queue.
         """
+        # One long listing is normal whenever a fair queue has served every group, and is cheaper than
+        # maintaining cursors.
         if min(groups, self._last_listing.get(queue, 0)) >= MANY_GROUPS:
             self._needed_until[queue] = time.monotonic() + KEEP_FOR
         self._last_listing[queue] = groups
@@ -276,7 +283,7 @@ class Cursors(CursorSwitch):
         return time.monotonic() < self._empty_until.get(queue, 0.0)
 
     def may_have_runs(self, queue: str) -> bool:
-        """Return whether the queue may have queued runs: True unless current cursors show it is empty."""
+        """Return False if the queue is known to have no queued runs, otherwise True. This makes no query."""
         return queue not in self._cursors or bool(self._cursors[queue]) or self._is_due(queue)
 
     def build_poll(self, most: int = EXPECTED_ARRIVALS) -> list[Statement]:
@@ -290,10 +297,10 @@ class Cursors(CursorSwitch):
         return [("select_new_arrivals", params)] if self._cursors else []
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
-        """Move the read positions (cursors) back so that claims see the newly queued runs.
+        """Move the remembered read positions back, so that claims see the runs that a poll has just found.
 
-        `results` comes from the query of `build_poll()`. Its snapshot is saved as the starting point of the
-        next poll. A claim that follows immediately doesn't need to poll again.
+        `results` has the rows of the query from `build_poll()`. The next poll will look only for runs that
+        were queued since that query.
         """
         if results and sum(row[6] or 0 for row in results[0]) >= EXPECTED_ARRIVALS:
             results = self._fetch_poll(NO_LIMIT)
@@ -337,10 +344,10 @@ class Cursors(CursorSwitch):
         return known
 
     def get_simple(self, queue: str) -> QueueCursors | None:
-        """Return the queue's cached read positions (cursors), if a claim can use them without the planner.
+        """Return the remembered positions at which to read the queue, for a claim in plain queue order.
 
-        Return None if they are missing, due for a rebuild, or kept separately for each group. Unlike
-        `load()`, this makes no query.
+        Return None if they are missing, due for a rebuild, or kept separately for each partition and limit
+        key. Unlike `load()`, this makes no query.
         """
         self._forget_other_connection()
         known = self._cursors.get(queue)
@@ -375,7 +382,11 @@ class Cursors(CursorSwitch):
             self.expire_poll(queue)
 
     def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
-        """Rebuild the cursors by reading the whole queue. See `planner.cursors` for when this is needed."""
+        """Scan the whole queue to rebuild the positions (cursors) at which claims start reading it.
+
+        If `by_group` is true, each partition or limit key gets its own. Return the cursors, or None if there
+        are too many to keep. See `planner.cursors` for when this is needed.
+        """
         if not self._cursors:
             ((snapshot, self._since),) = statements.fetch("select_snapshot", {}, self.using)
             self._seen = Snapshot.parse(snapshot)
@@ -405,7 +416,10 @@ class Cursors(CursorSwitch):
         return not rows or QueueLimits(*rows[0]).paused
 
     def _read_whole_queue(self, queue: str, by_group: bool) -> list[Arrival]:
-        """Return the position of the first queued run of each priority; for each group if `by_group`."""
+        """Return the position of the first queued run of each priority.
+
+        If `by_group` is true, do so separately for each partition or limit key.
+        """
         walk = "select_waiting_groups_and_priorities" if by_group else "select_waiting_priorities"
         params = {"queue": queue, "most": MAX_CURSORS + 1, "paused": list(self.paused) or None}
         rows = statements.fetch(walk, params, self.using)

@@ -68,9 +68,11 @@ class LimitedClaim:
     ) -> None:
         """Set up the planner that will choose the runs.
 
-        `served` lists the groups that have recently had a run claimed, and so go last among equally busy
-        groups. `yields` decides what happens if other workers have locked all the limit keys of the chosen
-        runs: if it is true, the claim gives up instead of looking for other runs.
+        `served` lists the partitions and limit keys that have recently had a run claimed, and so lose ties in
+        a fair queue.
+
+        If `yields` is true, the claim gives up when other workers have locked all the limit keys that it
+        needs. Otherwise it looks for other runs.
         """
         self.yields = yields
         self.reader = reader
@@ -107,9 +109,10 @@ class LimitedClaim:
         )
 
     def _take_plan(self, commits: bool) -> list[Run]:
-        """Claim all the planned runs at once, and return them, or an empty list if none were claimed.
+        """Claim all the chosen runs at once, and return them, or an empty list if none were claimed.
 
-        If a run or a limit key turns out to be unavailable, plan again without it, unless `commits` is set.
+        If a run or a limit key turns out to be unavailable, choose again without it. If `commits` is true,
+        the first attempt commits the transaction, so there is no second one.
         """
         counter = self.counter
         while True:
@@ -177,9 +180,9 @@ class LimitedClaim:
         self.planner.read(*window)
 
     def _walk(self) -> bool:
-        """List more of the groups that have queued runs, and return whether the list is now complete.
+        """List more of the partitions and limit keys that have queued runs. Return whether all are listed.
 
-        The complete list is passed to the planner, so that it can request runs group by group.
+        The complete list is passed to the planner, so that it can request the runs of each one separately.
         """
         directory = self.reader.walk(self.planner, len(self.counter.usage.busy))
         if directory is None:
@@ -206,7 +209,7 @@ class LimitedClaim:
             self.planner.recount(self.counter.capacity)
 
     def _lock_rows(self) -> None:
-        """Lock the planned rows. Tell the planner which ones are locked by others or have left the queue."""
+        """Lock the chosen runs. Tell the planner which ones are locked by others or have left the queue."""
         ids = self.planner.to_lock
         locked, held = self.reader.claim.lock_runs(ids)
         gone = set(ids) - locked - held

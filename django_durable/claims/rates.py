@@ -1,13 +1,14 @@
 """Applies rate limits to steps, and computes when a rate limit allows the next run to start.
 
-Claims count the starts of runs in `claims.usage`. This module deletes them if a run is released unstarted.
-
 A step that can't start yet joins its limit key's waiting list (`RateWaiter`), and is told when to ask again.
-That time is an estimate, not a reservation. A start is counted only when it is granted, so runs that wake
-late can't exceed the rate.
+That time is an estimate, not a reservation. A step counts toward the rate only once it is allowed to start,
+so runs that wake late can't exceed the rate.
 
 Each request also recomputes the times of the first waiting steps, and wakes any that can now start sooner,
 for example because a run was cancelled. When a limit changes, it is therefore enough to wake the first step.
+
+Runs count toward a rate limit when they are claimed (see `claims.usage`). `uncount_starts()` reverses that
+for runs that a worker releases without starting them.
 """
 
 from __future__ import annotations
@@ -50,7 +51,8 @@ READ_LIMIT = ("lock_limit_for_step", "select_limits_of_keys")
 class StartRequest(NamedTuple):
     """A step's request for permission to start under the rate limit of a limit key.
 
-    The step counts as `cost` starts. `call` is the id under which it waits if it can't start yet.
+    `cost` is how many units of the rate limit the step uses. `call` identifies this call of the step on the
+    waiting list, if it can't start yet.
     """
 
     key: str
@@ -108,10 +110,10 @@ oldest_waiters = OldestWaiters()
 def seconds_to_next_start(
     queue: str, limits: QueueLimits, stopped: StoppedBy, began: float, using: str
 ) -> float | None:
-    """Return the seconds until a rate limit allows another start, or None if no rate stopped the claim.
+    """Return the seconds until a rate limit lets another run start, or None if no rate limit was hit.
 
-    `began` is the monotonic time at which the claim began. The result is 0 or less if capacity has become
-    free since then.
+    `stopped` lists the limits that the claim reached, and `began` is the monotonic time at which it began.
+    The result is 0 or less if capacity has become free since then.
     """
     rates = rates_by_bucket(queue, limits, stopped.partitions[:MAX_CHECKED], of_queue=stopped.queue)
     keys = stopped.limit_keys[:MAX_CHECKED]
@@ -131,10 +133,11 @@ def seconds_to_next_start(
 
 
 def take_start(request: StartRequest, using: str) -> Answer:
-    """Count a step's start against its key's rate limit, or queue the step if it has to wait.
+    """Ask whether a step may start now under the rate limit of its limit key, and return an `Answer`.
 
-    The answer says whether the step may start, or when to ask again. Raise InvalidLimit if the step costs
-    more starts than the rate allows in a whole period.
+    If it may, count it toward the rate limit. Otherwise, put it on the key's waiting list.
+
+    Raise InvalidLimit if the step's cost exceeds what the rate limit allows in a whole period.
     """
     return retry_while_locked(partial(_take_start, request, using), using, request.workflow_id)
 
@@ -179,11 +182,12 @@ def _take_start(request: StartRequest, using: str) -> Answer:
 
 
 def wake_if_changed(key: str, calls: Collection[str], seen: Collection[KeyLimit], using: str) -> None:
-    """Wake a suspended run if the limit that its steps are waiting for has changed.
+    """Wake a suspended run if the rate limit or pause that its steps are waiting for has changed.
 
-    `calls` has the ids of the waiting step calls, and `seen` has the limit as each of them last read it. The
-    limit has changed if its rate or the end of its pause (see `Limit.objects.hold()`) is now different. This
-    locks the limit, so it waits for any uncommitted change.
+    `key` is the limit key, `calls` has the ids of the waiting step calls, and `seen` has the limit as each
+    call last read it.
+
+    This locks the limit, so it waits for any uncommitted change.
     """
     params = {"key": key, "keys": text_array([key])}
     with bounded_transaction(using):
@@ -203,7 +207,10 @@ def _move_up(dues: Mapping[str, float], using: str) -> None:
 
 
 def _schedule(costs: list[int], limit: KeyLimit, using: str) -> list[float]:
-    """Return the earliest start time of each waiting call, given how many starts each one costs."""
+    """Return the earliest time at which each waiting step call may start under this limit.
+
+    `costs` says how many units of the rate limit each call uses, in the order in which they wait.
+    """
     first = limit.held_until or limit.now
     rate = limit.rate
     if rate is None:
@@ -216,9 +223,10 @@ def _schedule(costs: list[int], limit: KeyLimit, using: str) -> list[float]:
 
 
 def uncount_starts(fences: Sequence[Fence], using: str) -> None:
-    """Delete the rate-limit starts that were recorded when these runs were claimed.
+    """Stop counting runs toward their rate limits, because they were claimed but never started.
 
-    Call this first in the transaction that returns the unstarted runs to their queues.
+    `fences` has the id and claim token of each run. Call this first in the transaction that returns the runs
+    to their queues.
     """
     if fences:
         params = {

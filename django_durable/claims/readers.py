@@ -1,5 +1,7 @@
 """Reads the queued runs that a claim chooses from.
 
+A *group* is the runs of one partition, or those without a partition that share a limit key.
+
 `FrontReader` starts at the front of the queue. It has two ways to get past runs that can't start: scan more
 rows (a *window*), or list the groups that have queued runs (a *walk*) and then read only the useful groups.
 It can't know which is cheaper, so it alternates between them, in steps that grow at the same rate. A claim
@@ -89,7 +91,7 @@ class FrontReader:
         self._first = (rows, size)
 
     def next_window(self, planner: Planner) -> Window:
-        """Read the rows after the planner's cursor, except those that the planner excludes."""
+        """Read the next batch of queued runs that the planner asks for, in queue order."""
         self._windows += 1
         if self._windows == 1 and self._first is not None:
             self.claim.send()
@@ -102,7 +104,10 @@ class FrontReader:
         return Window(rows, ended=len(rows) < size and reached is None, reached=reached)
 
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
-        """Read more runs of the groups that the planner requests, and return (request, runs) pairs."""
+        """Read more runs of the partitions and limit keys that the planner requests.
+
+        Return a (request, runs) pair for each.
+        """
         seeks = planner.request_groups()
         starts = [GroupCursor(seek.group, *seek.after, seek.limit) for seek in seeks]
         rows = self.claim.read_groups(starts, _get_excluded_keys(planner, starts))
@@ -113,7 +118,7 @@ class FrontReader:
         return [(seek, found.get(seek.group, [])) for seek in seeks]
 
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
-        """List more of the groups that have queued runs, continuing from the previous call.
+        """Continue listing the groups (partitions or limit keys) that have queued runs.
 
         Once the list is complete, return a mapping from each group to the queue position of its first run.
         Until then, return None. Groups that are at their limits are left out.
@@ -160,8 +165,8 @@ class CursorReader:
     def take_first(self, slots: int) -> list[Run] | None:
         """Claim and return up to `slots` runs in queue order, starting at the remembered read position.
 
-        Return None if the planner has to choose the runs instead. That includes a queue with runs of several
-        priorities, unless `rank_by_rank` is set, in which case only the highest priority is claimed.
+        Return None if the planner has to choose the runs instead, as it does if they have different
+        priorities. With `rank_by_rank`, claim the runs of the highest priority in that case.
         """
         if not self.cursors:
             return []
@@ -176,7 +181,7 @@ class CursorReader:
     def prefetch(self, slots: int) -> None:
         """Request the first batch of queued runs along with the claim's next queries, to save a round trip.
 
-        Do nothing for a fair queue with few groups of runs, which is read group by group instead.
+        Do nothing for a fair queue with few partitions and limit keys, because each is read separately.
         """
         if not self._compares_all_groups:
             most, size = _size_window(window_size(slots), 0)
@@ -212,11 +217,10 @@ class CursorReader:
         ]
 
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
-        """Map each group to the queue position from which to read that group's runs.
+        """Map each partition or limit key to the queue position from which to read its runs.
 
-        With these, the planner of a fair queue works out which groups are next in turn, and reads only those.
-        Return None if the queue isn't fair, or has so many groups that reading in queue order is still
-        cheaper.
+        This lets the planner of a fair queue read only those that could be served next. Return None if the
+        queue isn't fair, or has so many of them that reading in queue order is still cheaper.
         """
         return self.cursors.positions() if self._compares_all_groups else None
 
@@ -226,16 +230,18 @@ class CursorReader:
         return self.cursors.fair and self.cursors.by_group and are_few
 
     def advance(self, taken: Iterable[str]) -> None:
-        """Advance the cursors past the claimed runs. Call this after the claim has committed."""
+        """Move the remembered read positions past the claimed runs, whose ids are in `taken`.
+
+        Call this after the claim has committed.
+        """
         gone = frozenset(taken)
         for cursor, seen in self._seen.items():
             self.cursors.advance(cursor, seen, gone)
 
     def _build_filter(self, planner: Planner) -> Callable[[str], bool]:
-        """Return a predicate that takes the name of a group of runs and says whether to skip that group.
+        """Return a function that says whether the planner wants to skip a given partition or limit key.
 
-        A group is skipped if the planner has excluded it, its limit key or its partition. If the queue isn't
-        read group by group, the predicate is always false.
+        The function takes a name from `get_group()`. It always returns False if the queue is read as a whole.
         """
         if not self.cursors.by_group:
             return lambda group: False
@@ -254,18 +260,17 @@ class CursorReader:
     def _fetch_by_cursor(
         self, cursors: Sequence[GroupCursor], keys: list[str], window: Rows
     ) -> dict[GroupCursor, list[Candidate]]:
-        """Send the buffered query, and map each of the `cursors` to the queued runs that were read from it.
+        """Send the buffered query, and map each read position in `cursors` to the queued runs found there.
 
-        The query puts its rows in the list `window`, and filters out the limit keys in `keys`.
-
-        The runs are also saved so that `advance()` can move each cursor past them. That is skipped where the
-        filter may have hidden runs, because a cursor must not move past runs that were never seen.
+        `window` is the list that receives the query's rows, and `keys` has the limit keys that the query
+        filters out. The runs are also saved for `advance()`.
         """
         self.claim.send()
         self._cursors_read += len(cursors)
         rows: dict[GroupCursor, list[Candidate]] = {cursor: [] for cursor in cursors}
         for index, *row in window:
             rows[cursors[index - 1]].append(Candidate(*row))
+        # A cursor must not move past runs that the filter may have hidden.
         self._seen.update((cursor, rows[cursor]) for cursor in cursors if _shows_all(cursor.group, keys))
         return rows
 
@@ -274,17 +279,17 @@ Reader = FrontReader | CursorReader
 
 
 def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list[str]:
-    """Return the limit keys whose runs a query must filter out when it reads from these cursors.
+    """Return the limit keys whose runs a query must filter out when it reads from these positions.
 
-    Each cursor reads one group of runs. Only a partition's group can contain several limit keys, so the list
-    is empty unless a cursor reads a partition.
+    The list is empty unless one of the `cursors` reads a partition. Any other cursor reads the runs of at
+    most one limit key, and needs no filter.
     """
     has_partition = any(get_group_partition(cursor.group) is not None for cursor in cursors)
     return planner.exclusions.keys if has_partition else []
 
 
 def _size_window(window: int, windows: int) -> tuple[int, int]:
-    """Return (how many cursors to read from next, how many rows to read from the first of them).
+    """Return the size of the next read, as (number of positions to read from, rows to read at the first).
 
     `window` is the number of runs that the planner wants, and `windows` is the number of reads so far.
     """
@@ -294,6 +299,9 @@ def _size_window(window: int, windows: int) -> tuple[int, int]:
 
 
 def _shows_all(group: str, keys: list[str]) -> bool:
-    """Return whether filtering out these limit keys is certain to hide none of the group's runs."""
+    """Return whether a query that filters out the limit keys `keys` is sure to see all runs of `group`.
+
+    `group` names a partition or a limit key (see `get_group()`).
+    """
     key = get_group_limit_key(group)
     return not keys or (key is not None and key not in keys)

@@ -220,12 +220,19 @@ FULL_KEY = KeyCapacity(0, False)
 
 
 def build_count_params(queue: str, executor: UUID, oldest: OldestInFlight) -> dict[str, Any]:
-    """Return the SQL parameters for counting a queue's runs in flight, skipping older, dead rows."""
+    """Return the SQL parameters for counting a queue's runs in progress.
+
+    `executor` is this worker's id. `oldest` supplies a lower bound that lets the count skip dead rows.
+    """
     return {"queue": queue, "executor": executor, "oldest": oldest.get(queue_bucket(queue))}
 
 
 def build_counts(limits: QueueLimits, counted: Mapping[str, Any]) -> list[Statement]:
-    """Build the statements that count a queue's runs in flight and its starts, if its limits need them."""
+    """Build the queries that count a queue's runs in progress and its recently started runs.
+
+    A query is omitted if the queue's `limits` don't need it. `counted` has the SQL parameters from
+    `build_count_params()`.
+    """
     counts: list[Statement] = []
     if limits.counts_in_flight:
         counts.append(("select_running_by_group" if limits.fair else "select_running_count", counted))
@@ -236,7 +243,11 @@ def build_counts(limits: QueueLimits, counted: Mapping[str, Any]) -> list[Statem
 
 
 class UsageCounter:
-    """Counts the usage of limits for one claim. Keys and partitions are counted as the claim reads them."""
+    """Counts how much of each concurrency and rate limit is in use, for one claim.
+
+    The queue's usage is counted at once. A limit key or partition is counted when the claim first reads one
+    of its runs.
+    """
 
     def __init__(
         self,
@@ -250,7 +261,10 @@ class UsageCounter:
         counts: Sequence[Rows] | None = None,
         rivals: Rivals | None = None,
     ) -> None:
-        """Count the queue's usage. `counts` has the rows of `build_counts`, if they were already read."""
+        """Count how much of the queue's own limits is in use.
+
+        If the caller has already run the queries from `build_counts()`, it passes their results as `counts`.
+        """
         self.queue = queue
         self.limits = limits
         self.slots = slots
@@ -321,7 +335,10 @@ class UsageCounter:
         return has_changed
 
     def build_check(self, wanted: Mapping[str, int]) -> dict[str, str]:
-        """Return the SQL parameters for checking that each key has capacity for its `wanted` runs."""
+        """Return the SQL parameters with which the claim's UPDATE rechecks the capacity of limit keys.
+
+        `wanted` maps each limit key to the number of runs with that key that the claim is about to take.
+        """
         counts_starts = plain_array(self.usage.keys[key].counts_starts for key in wanted)
         return self._key_params(wanted) | {
             "wanted": plain_array(wanted.values()),
@@ -359,7 +376,7 @@ class UsageCounter:
         return sum(self._is_full(key) for key in self._met) >= MANY_FULL
 
     def recount_groups(self) -> None:
-        """Recount the runs in progress by group and partition, after other workers have claimed some."""
+        """Recount a fair queue's runs in progress, after other workers have claimed more of its runs."""
         self.usage.busy = {}
         self._count_queue()
         before = self.usage.partitions
@@ -382,7 +399,10 @@ class UsageCounter:
         self.usage.queue = ScopeUsage(fleet, here, starts)
 
     def _count_groups(self, in_flight: Rows) -> tuple[int, int]:
-        """Record the runs in flight by group and partition. Return the totals: (all workers, this worker)."""
+        """Record how many runs each partition or limit key has in progress, from the query rows `in_flight`.
+
+        Return the queue's totals, as (runs on all workers, runs on this worker).
+        """
         self._by_partition = {}
         busy = self.usage.busy
         for partition, group, fleet, here, _ in in_flight:

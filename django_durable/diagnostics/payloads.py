@@ -154,7 +154,10 @@ class Retries(NamedTuple):
 
 
 def parse_retries(record: Payload | None, failures: int, workflow: str, step: str | None = None) -> Retries:
-    """Parse the record of a step's failed attempts. `step` is the name of the step, if that is known."""
+    """Parse the stored record of a step's failed attempts, and return a summary with redacted errors.
+
+    `failures` is the number of failed attempts, and `step` is the name of the step, if that is known.
+    """
     kept = record.parse() if record else None
     kept = kept if isinstance(kept, dict) else {}
     name, most, errors = step or kept.get("step"), kept.get("max_attempts"), kept.get("errors")

@@ -166,7 +166,8 @@ def describe_cancellation(run: Any, error: str | None) -> str:
 def describe_crashes(claims: int, last_event: object) -> str:
     """Return a message that says how many times a quarantined run lost its worker.
 
-    `last_event` is the name of the latest event in the run's `activity`.
+    `claims` is how many times the run was claimed. `last_event` is the name of the latest event in its
+    activity log.
     """
     # If a worker quarantined the run instead of recovery, its claim was counted although it did not crash.
     count = claims - (last_event != "park")

@@ -46,9 +46,10 @@ def _warn_about_limit(run: Run, awaited: Sequence[str], using: str) -> None:
 
 
 def _warn_about_queue(queue: str, awaited: Sequence[str], using: str) -> None:
-    """Warn if a run waits for another in its own queue, and waiting runs count toward the concurrency.
+    """Log a warning that the queue could deadlock, if a run waits for another run in the same queue.
 
-    Enough such runs would deadlock the queue.
+    `awaited` has the ids of the runs that it waits for. The risk exists only if waiting runs count toward the
+    queue's concurrency limit.
     """
     if (using, f"queue {queue}") in _logged:
         return

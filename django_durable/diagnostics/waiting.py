@@ -120,9 +120,9 @@ def is_held(run: Any) -> bool:
 
 
 def why_held(run: Any, using: str) -> Reason:
-    """Return the `Reason` for a run that is waiting for its turn, naming the run that goes first.
+    """Explain that a run is waiting in a line of runs that must execute one at a time.
 
-    This applies to runs that share a key and must execute one at a time.
+    The returned `Reason` names the run that goes first.
     """
     places = Turn.objects.using(using).exclude(state="left")
     key = Turn.objects.filter(workflow_id=run.pk).order_by("-position").values("key")[:1]
@@ -328,7 +328,11 @@ class WhyWaiting:
     """
 
     def __init__(self, runs: Sequence[Any], using: str, *, in_brief: bool = False, depth: int = 0) -> None:
-        """Prepare to explain the runs. `in_brief` omits queue positions and the reasons of awaited runs."""
+        """Prepare to explain why `runs` are waiting.
+
+        If `in_brief` is true, don't report queue positions, or why the runs that they wait for are waiting.
+        `depth` is the current level of recursion into such awaited runs.
+        """
         self.runs = [run for run in runs if run.status not in FINAL]
         self._begun = [run.pk for run in runs if run.status in BEGUN]
         self.using = using

@@ -16,11 +16,13 @@ from django_durable.payloads.row_keys import expand_row_keys
 
 
 def _build_condition(headers: str, key: str) -> str:
-    """Return SQL that tests, in three equivalent ways, whether a run's `about` header contains `key`.
+    """Return an SQL condition that tests whether a run's `about` header lists a model instance.
 
-    PostgreSQL expects each test to match one run in a hundred. With just one, it would rather scan the table.
+    `headers` and `key` are SQL expressions for the run's headers and for a string such as "shop.order:42".
     """
     keys = f"({headers} -> '{ABOUT_HEADER}')"
+    # The three tests are equivalent. PostgreSQL expects each to match one run in a hundred, and with just one
+    # it would scan the table instead of using the index.
     tests = (f"? {key}", f"?| ARRAY[{key}]", f"@> to_jsonb({key})")
     return " AND ".join([f"{headers} ? '{ABOUT_HEADER}'", *(f"{keys} {test}" for test in tests)])
 

@@ -87,7 +87,10 @@ class SettableQuerySet(PinnedQuerySet[M]):
         return self if compat.get_explicit_database(self) else self.using(routing.current())
 
     def upsert(self, key: str, given: Mapping[str, Any]) -> M:
-        """Create or update the row with this key, writing only the given columns."""
+        """Create or update the row whose primary key is `key`, and return it.
+
+        `given` maps option names to their new values. Other options are left unchanged.
+        """
         rows = self.here
         what = f"{self.model._meta.verbose_name} {key!r}"
         values = self._convert(what, given)

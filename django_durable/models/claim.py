@@ -50,10 +50,12 @@ class ClaimManager(models.Manager[Any]):
         return self.claim(params["queue"], params).take_planned(params["ids"])
 
     def adopt(self, executor: UUID, known: Sequence[Run]) -> list[Run]:
-        """Reclaim and return the runs that are assigned to this worker but missing from `known`.
+        """Reclaim and return the runs that the database assigns to this worker without its knowledge.
 
-        Such runs exist if a claim committed but its response was lost, for example. Each gets a new claim
-        token, so that an earlier execution can no longer write to it.
+        That happens if a claim committed but its response was lost, for example. `known` has the runs that
+        the worker does know about.
+
+        Each reclaimed run gets a new claim token, so that any writes made under the old claim are rejected.
         """
         ids = text_array(run.id for run in known)
         tokens = uuid_array(run.token for run in known)
@@ -108,8 +110,11 @@ class Claim:
     ) -> None:
         """Make the next round trip claim up to `slots` suspended runs whose waits are over.
 
-        `take_first` and `take_after` then fill only the slots that are left. `lookback` (from `TimerCursors`)
-        and `oldest` (from `OldestInFlight`) let the statement skip dead rows.
+        `take_first()` and `take_after()` then fill only the slots that are left.
+
+        * `ahead`: whether the claim is prefetching runs.
+        * `lookback`: how many seconds into the past to search for wake-up times, or None for no bound.
+        * `oldest`: the lowest `claim_seq` that a run in progress can have, for skipping dead rows.
         """
         self._woken = self.add(
             "update_claimed_woken", slots=slots, ahead=ahead, lookback=lookback, oldest=oldest
@@ -182,10 +187,10 @@ class Claim:
         return self._fetch("select_waiting_groups", after=after, groups=count, full=SEPARATOR.join(full))
 
     def read_groups(self, starts: Sequence[GroupCursor], excluded_keys: Sequence[str]) -> Rows:
-        """Read the next queued runs of several groups, except those whose limit key is in `excluded_keys`.
+        """Read the next queued runs of several partitions or limit keys.
 
-        Each item of `starts` gives a group, the position to read after, and how many runs to read. A read
-        continues into the group's lower priorities.
+        Each item of `starts` names one of them, the position to read after, and how many runs to read. A read
+        continues into lower priorities, and skips runs whose limit key is in `excluded_keys`.
         """
         return self._fetch(
             "select_waiting_of_groups", keys=SEPARATOR.join(excluded_keys), **_to_columns(starts)
@@ -194,9 +199,10 @@ class Claim:
     def add_cursor_window(
         self, cursors: Sequence[GroupCursor], excluded_keys: list[str], *, by_group: bool
     ) -> Rows:
-        """Add a query for the queued rows that follow each cursor and have that cursor's priority.
+        """Buffer a query for the queued runs that follow each position in `cursors`, at the same priority.
 
-        The returned list is filled when the query is sent.
+        It skips runs whose limit key is in `excluded_keys`. If `by_group` is true, each cursor reads only its
+        own partition or limit key. The returned list is filled when the query is sent.
         """
         statement = "select_waiting_of_groups_after_cursor" if by_group else "select_waiting_after_cursor"
         return self.add(statement, keys=excluded_keys, **_to_columns(cursors))
@@ -211,10 +217,13 @@ class Claim:
         *,
         commits: bool = False,
     ) -> list[Run]:
-        """Claim and return all these runs, or none if one is locked, not queued or over its key's limit.
+        """Claim and return the runs with these ids, either all of them or none.
 
-        `starts` has a (run id, bucket) pair for each start to count toward a rate limit. `keys` is the result
-        of `UsageCounter.build_check`. With `commits`, COMMIT is sent in the same round trip.
+        None are claimed if one is locked, is no longer queued, or would exceed the limit of its limit key.
+
+        * `starts`: a (run id, counter name) pair for each rate limit that a run counts toward.
+        * `keys`: the SQL parameters for checking the limit keys, from `UsageCounter.build_check()`.
+        * `commits`: whether to send COMMIT in the same round trip.
         """
         rows = self.add("update_claimed_planned", ids=text_array(ids), **keys)
         if starts:

@@ -34,7 +34,11 @@ class ExecutorQuerySet(models.QuerySet["Executor"]):
         return self.alive().filter(format__lt=formats.OLDEST_COMPATIBLE)
 
     def renew(self, executor_id: UUID, lease: timedelta, steps: Mapping[str, object] | None = None) -> bool:
-        """Extend the lease from now. Return False if the executor was considered lost and was deleted."""
+        """Record a worker's heartbeat, and make its lease last for the duration `lease` from now.
+
+        `steps` describes its long-running steps. Return False if the worker's row is gone because the worker
+        was presumed dead.
+        """
         row = self.filter(id=executor_id)
         until = ClockTimestamp() + Seconds(lease)
         return bool(row.update(heartbeat_at=ClockTimestamp(), lease_expires_at=until, steps=steps or None))

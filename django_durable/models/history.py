@@ -73,7 +73,7 @@ class Undo(models.Model):
 
 
 class Event(models.Model):
-    """The current value that a run has published under a key."""
+    """The latest value that a run has published with `set_event()` under the event name `key`."""
 
     pk = models.CompositePrimaryKey("workflow_id", "key")
     workflow = models.ForeignKey(

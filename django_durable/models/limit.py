@@ -112,19 +112,19 @@ class KeyLimit(NamedTuple):
 
 
 def read_limits(keys: Iterable[str], using: str) -> dict[str, KeyLimit]:
-    """Return a `KeyLimit` for each of these limit keys, including those that are not limited or on hold."""
+    """Map each of these limit keys to its `KeyLimit`, even if the key is neither limited nor paused."""
     rows = statements.fetch("select_limits_of_keys", {"keys": text_array(keys)}, using)
     return {row[0]: KeyLimit(*row) for row in rows}
 
 
 def read_holds(using: str) -> dict[str, datetime]:
-    """Map each limit key that is paused by `hold()` to the time at which the hold ends, sorted by key."""
+    """Return {limit key: end of its pause} for the keys paused by `Limit.objects.hold()`, sorted by key."""
     holds = LimitHold.objects.using(using).filter(until__gt=ClockTimestamp()).order_by("key")
     return {hold.key: aware(hold.until) for hold in holds.exclude(key__startswith=PAUSE_PREFIX)}
 
 
 def count_usage(limits: Iterable[KeyLimit], using: str) -> dict[str, ScopeUsage]:
-    """Count each limit key's runs in flight, and its starts within the last rate period."""
+    """Map each limit key to its usage: its runs in progress, and how much of its rate limit is used."""
     windows = {limit.key: limit.window and limit.window.total_seconds() for limit in limits}
     params = {"keys": text_array(windows), "seconds": statements.plain_array(windows.values())}
     rows = statements.fetch("select_usage_of_keys", params, using)
@@ -134,10 +134,10 @@ def count_usage(limits: Iterable[KeyLimit], using: str) -> dict[str, ScopeUsage]
 def count_pattern_usage(
     patterns: Collection[str], queued: Mapping[str, int], using: str
 ) -> dict[str, tuple[int, int, int]]:
-    """Return (runs in flight, recent starts, queued runs) for each limit pattern, such as "user:*".
+    """Map each limit pattern, such as "user:*", to (runs in progress, rate limit used, queued runs).
 
-    The first two are the highest counts of any one key under the pattern. The third is the sum over its keys,
-    taken from `queued`.
+    The first two numbers are the highest of any matching limit key, and the third is the total for all of
+    them. `queued` maps each limit key to its number of queued runs.
     """
     if not patterns:
         return {}
@@ -153,9 +153,10 @@ def count_pattern_usage(
 
 
 def count_waiting_steps(using: str, *, by_limit: bool = False) -> Counter[str]:
-    """Count the steps that are waiting to start, by limit key.
+    """Return {limit key: number of steps that are waiting for permission to start}.
 
-    With `by_limit`, the keys that fall under a pattern are counted together, under that pattern.
+    If `by_limit` is true, the keys that match a pattern such as "user:*" are counted together, under that
+    pattern.
     """
     run = WorkflowStatus.objects.filter(pk=OuterRef("workflow_id"), completed_at=None)
     # A step that was called outside a run may have lost its process.
@@ -181,8 +182,7 @@ def _wake_waiters(keys: Collection[str], using: str) -> None:
 def _is_key_of_task(key: str) -> bool:
     """Return whether this limit key stands for a task of another library, such as Celery.
 
-    Pausing such a key with `hold()` pauses the task, so workers must be told to reread their queues and
-    pauses.
+    Pausing such a key pauses the task, so the caller has to notify the workers.
     """
     return any(key.startswith(adapter.limit_key_prefix) for adapter in adapters)
 
@@ -208,19 +208,20 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
     }
 
     def set(self, key: str, /, **limits: Any) -> Limit:
-        """Create or update the limit of a key.
+        """Create or update the concurrency limit and rate limit of a limit key.
 
-        As for a queue, `concurrency` limits the runs in flight, and `rate_limit` the starts in each
-        `rate_period`, which is a timedelta or a number of seconds. They are also accepted as `max_running`,
-        `max_starts` and `per`. Omitted values are left unchanged, and None removes a value.
+        * `concurrency` (or `max_running`): how many runs may be in progress at once.
+        * `rate_limit` (or `max_starts`): how many runs or steps may start in each period.
+        * `rate_period` (or `per`): that period, as a timedelta or a number of seconds.
+
+        Omitted values are left unchanged, and None removes a value. Raise InvalidLimit if a value is invalid.
+        `update()` and `bulk_create()` bypass this validation, except for the table's constraints.
 
         With `pattern=True`, the key must end with `*`. The limit then applies separately to each key with
         that prefix, unless that key has a limit of its own or matches a longer pattern.
 
-        The change applies from the first claim after it commits. Raise InvalidLimit if a value is invalid.
-
-        A first limit doesn't apply to a claim that is in progress, and its rate doesn't count earlier starts.
-        `update()` and `bulk_create()` bypass the validation, except for the table's constraints.
+        The change applies from the first claim after it commits. If the key had no limit before, a claim in
+        progress is unaffected, and runs that have already started don't count toward the rate.
         """
         check_identifier("limit key", key)
         limit = self.upsert(key, limits)
@@ -233,7 +234,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return await sync_to_async(self.set)(key, **limits)
 
     def clear(self, key: str) -> bool:
-        """Remove the limit of a key, and return whether it had one."""
+        """Remove the concurrency limit and rate limit of a limit key, and return whether it had any."""
         return bool(self.here.filter(pk=check_identifier("limit key", key)).delete()[0])
 
     async def aclear(self, key: str) -> bool:
@@ -243,11 +244,11 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
     def hold(self, key: str, until: datetime | timedelta | float) -> None:
         """Pause a limit key, so that no step or queued run with this key starts for a while.
 
-        `until` is the datetime at which the hold ends, or its length as a timedelta or in seconds.
+        `until` is the datetime at which the pause ends, or its length as a timedelta or in seconds. A
+        negative length counts as zero, and an existing pause is never shortened. The key doesn't need to have
+        a limit.
 
-        The key needs no limit. An existing hold is never shortened, and a negative duration counts as zero.
-        Inside a step's transaction, the hold is written when the attempt ends, so that it survives a
-        rollback.
+        Inside a step's transaction, the pause is saved when the attempt ends, so that it survives a rollback.
         """
         params: dict[str, Any] = {"key": check_identifier("limit key", key), "until": None, "seconds": None}
         if key.endswith("*"):
@@ -313,7 +314,11 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return list(self.using(using).values_list("pk", flat=True)), using
 
     def with_usage(self) -> models.QuerySet[Any]:
-        """Annotate each limit with its runs in flight (`running`) and `starts` in the last rate period."""
+        """Annotate each limit with its current usage.
+
+        `running` is the number of runs in progress. `starts` is how much of the rate limit was used in the
+        last rate period.
+        """
         runs = WorkflowStatus.objects.filter(limit_key=OuterRef("pk"), claim_seq__isnull=False)
         starts = RateStart.objects.filter(
             bucket=Concat(Value(limit_bucket("")), OuterRef("pk"), output_field=models.TextField()),
@@ -322,9 +327,10 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return self.annotate(running=counted(runs, "limit_key"), starts=counted(starts, "bucket"))
 
     def in_use(self, keys: Iterable[str] | None = None) -> list[LimitInUse]:
-        """Return the limits of these keys, or of all keys, with their usage, sorted by key.
+        """Return the limits and current usage of these limit keys (by default, all), sorted by key.
 
-        A pattern has the `running` and `starts` of its busiest key, and the queued runs of all its keys.
+        A pattern such as "user:*" reports the usage of its busiest key, and the queued runs of all its keys.
+
         This scans all queued runs to count them. Raise InvalidIdentifier for an invalid key.
         """
         using = self.here.db
@@ -467,7 +473,10 @@ class Limit(Settable):
 
 
 class RateStart(models.Model):
-    """One start that counts toward the rate limit of a limit key, a queue or a partition."""
+    """Records that a run or a step has started, so that it counts toward a rate limit.
+
+    `bucket` names the queue, partition or limit key that has the rate limit.
+    """
 
     id = models.BigAutoField(primary_key=True)
     bucket = models.TextField()
@@ -482,7 +491,10 @@ class RateStart(models.Model):
 
 
 class LimitHold(models.Model):
-    """A pause of a limit key. It has its own table, because a key without a limit can be on hold too."""
+    """Records that a limit key is paused: no run or step with that key starts before `until`.
+
+    This is separate from `Limit`, because a key without a limit can be paused too.
+    """
 
     key = models.TextField(primary_key=True)
     until = models.DateTimeField()

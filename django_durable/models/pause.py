@@ -1,7 +1,9 @@
 """Pauses and resumes all runs of a workflow or task, by its name.
 
-A pause changes no run. It is stored as a `LimitHold` that never ends, and workers leave the name out of their
-claims. A hold on the limit key of a Celery task has the same effect while it lasts.
+A pause doesn't modify any run. Workers just stop claiming runs with that name. Each pause is a `LimitHold`
+row that never expires.
+
+Calling `Limit.objects.hold()` on the limit key of a Celery task also pauses that task, for a limited time.
 """
 
 from __future__ import annotations
@@ -28,9 +30,10 @@ from django_durable.registry import workflows
 
 
 class WorkflowPause(NamedTuple):
-    """The pause of one workflow or task.
+    """Describes a paused workflow or task, whose runs workers don't claim.
 
-    `limit_key` is set if the pause comes from a hold on the task's limit key, and so ends by itself.
+    A pause normally lasts until the workflow is resumed, and `limit_key` is None. If a task was paused by
+    calling `Limit.objects.hold()` on its limit key, `limit_key` is that key, and the pause ends at `until`.
     """
 
     name: str
@@ -40,7 +43,10 @@ class WorkflowPause(NamedTuple):
 
 
 def check_names(names: Iterable[str]) -> None:
-    """Raise UnknownWorkflow for a name that has no code in this process, no pause and no unfinished run."""
+    """Raise UnknownWorkflow if one of these workflow names is unknown.
+
+    A name is known if this process has its code, if it is paused, or if it has an unfinished run.
+    """
     for name in names:
         check_identifier("workflow name", name)
         if not (_has_code(name) or any(_is_in_use(name, using) for using in routing.visible())):

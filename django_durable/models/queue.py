@@ -188,10 +188,10 @@ class Queue(Settable):
 
 
 class Turn(models.Model):
-    """A run's place in line among the runs that share a key and must execute one at a time.
+    """A run's place in a line of runs that must execute one at a time, such as one customer's jobs.
 
-    Triggers write these rows. After a run has stopped, its row remains until a worker has let the next run
-    start. See docs/adr/0011-turns.md.
+    `key` identifies the line. Database triggers write these rows. After a run has stopped, its row remains
+    until a worker has let the next run start. See docs/adr/0011-turns.md.
     """
 
     pk = models.CompositePrimaryKey("workflow_id", "key")

@@ -105,7 +105,8 @@ def _list_models() -> list[type[models.Model]]:
 
 
 def _has_runs(using: str) -> bool:
-    """Return whether this database has the tables for runs. It checks `Turn`, which is migrated last."""
+    """Return whether the migrations have created the tables for runs in this database."""
+    # Of those tables, this one is created last.
     return Turn._meta.db_table in connections[using].introspection.table_names()
 
 

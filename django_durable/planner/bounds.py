@@ -92,7 +92,11 @@ AFTER_ALL = (END[0] - 1, 0, 0)  # sorts after the pick of any row, but before EN
 
 
 class Exclusions(NamedTuple):
-    """The limit keys, partitions and groups whose rows a read skips. None stands for "no partition"."""
+    """Says which runs a claim should skip when it reads a queue.
+
+    A run is skipped if its limit key, its partition or its fairness group (see `get_group()`) is listed. In
+    `partitions`, None stands for the runs that have no partition.
+    """
 
     keys: list[str]
     partitions: list[str | None]
@@ -104,7 +108,7 @@ class Exclusions(NamedTuple):
 
 
 class LeftOut(NamedTuple):
-    """For each skipped limit key, partition and group, the queue position at which skipping began."""
+    """Maps the limit keys and partitions that a claim skips to the queue position where skipping began."""
 
     keys: dict[str, Position]
     partitions: dict[str | None, Position]
@@ -118,9 +122,9 @@ class LeftOut(NamedTuple):
 class ReadProgress:
     """Tracks how far one claim has read its queue, and which runs its reads skip.
 
-    Runs are skipped by limit key, partition or group, for one of two reasons. The entries in `full` were
-    already at their limits. The entries in `left_out` have no unread run that the claim would currently
-    choose.
+    `full` has the limit keys and partitions that are skipped because they were already at their limits.
+    `left_out` has those that are skipped because the claim wouldn't currently choose any of their unread
+    runs.
     """
 
     __slots__ = ("_positions", "cursor", "full", "left_out", "passes", "unread")
@@ -136,9 +140,10 @@ class ReadProgress:
 
     @property
     def exclusions(self) -> Exclusions:
-        """The limit keys, partitions and groups whose rows the next read should skip.
+        """The filters that tell the claim's next read which queued runs to skip.
 
-        Once the claim reads the queue group by group, it skips only the limit keys that have no capacity.
+        Once the claim reads each partition or limit key separately, it filters out only the limit keys that
+        have no capacity.
         """
         if self.unread is not None:
             return Exclusions([*self.full.keys], [], [])
@@ -154,9 +159,10 @@ class ReadProgress:
         return all(position == END for positions in starts for position in positions)
 
     def advance(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
-        """Record how far the queue has been read, so that the next window of rows starts there.
+        """Record how far the queue has been read, so that the next read continues from there.
 
-        That is the end of the queue if `ended`, or else the position `reached`, or else the last of `rows`.
+        `rows` has the runs that were just read, and `ended` means that no more follow them. If the read
+        skipped further runs, `reached` is the position at which it stopped.
         """
         if ended:
             self.cursor = END
@@ -166,7 +172,10 @@ class ReadProgress:
             self.cursor = max(self.cursor, rows[-1].position)
 
     def advance_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
-        """Record how far this group has been read: up to the last of `rows`, or to its end if `ended`."""
+        """Record how far the runs of one partition or limit key (`group`) have been read.
+
+        `rows` has the runs that were just read, and `ended` means that no more follow them.
+        """
         if self.unread is None:
             raise ValueError(f"group {group!r} was read on its own before a directory had named all groups")
         if ended:
@@ -175,7 +184,7 @@ class ReadProgress:
             self.unread[group] = max(self.unread[group], rows[-1].position)
 
     def leave_out(self, names: Exclusions) -> None:
-        """Make the claim's next reads of the queue skip the runs of these limit keys, partitions and groups.
+        """Make the claim's next reads skip the runs of the limit keys and partitions in `names`.
 
         Remember the queue position at which each was first skipped, in case its runs are needed after all.
         """
@@ -193,7 +202,7 @@ class ReadProgress:
             self._exclude_full(self.full.partitions, self.left_out.partitions, full.partitions.keys())
 
     def lift(self, names: Exclusions) -> None:
-        """Stop skipping these limit keys, partitions and groups, and go back to read their rows."""
+        """Stop skipping the limit keys and partitions in `names`, and go back to read their runs."""
         self.passes += 1
         for kind, lifted in enumerate(names.by_kind):
             positions = {name: self.left_out.by_kind[kind].pop(name) for name in lifted}
@@ -234,10 +243,10 @@ class ReadProgress:
     def _pull_back_windows(self, kind: int, position: Position) -> None:
         """Rewind to `position` in the queue, to read runs that the claim skipped but now needs.
 
-        `kind` says which filter had skipped them: 0 for limit keys, 1 for partitions, 2 for groups. The other
-        two filters still apply to the new read, so record that they now skip runs from `position` on.
+        `kind` is the index in `Exclusions` of the filter that had skipped them, such as 0 for limit keys.
         """
         self.cursor = min(self.cursor, position)
+        # The other two filters still apply to the new read, so they now skip runs from `position` on.
         for out in (self.left_out.by_kind, self.full.by_kind):
             for other in (*out[:kind], *out[kind + 1 :]):
                 _pull_back(other, position)
@@ -264,7 +273,7 @@ def _pull_back(positions: dict[Any, Position], to: Position) -> None:
 
 
 class Contender(NamedTuple):
-    """A group of queued runs that is worth reading further, because its next run might be claimed.
+    """A partition or limit key that is worth reading further, because its next run might be claimed.
 
     Contenders sort by priority (`rank`), then fairness score (`load`), then place in the queue (`line`).
     """
@@ -309,7 +318,7 @@ def key_may_win(ranking: Ranking, key: str, behind: Position) -> bool:
 def partition_may_win(ranking: Ranking, partition: str | None, behind: Position) -> bool:
     """Return whether the claim might choose an unread run of this partition after position `behind`.
 
-    If `partition` is None, the run could be in any of several groups, so assume the best fairness score.
+    If `partition` is None, the run's fairness score depends on its unknown limit key, so assume the best.
     """
     if partition is not None:
         return group_may_win(ranking, "p:" + partition, behind)
@@ -317,7 +326,10 @@ def partition_may_win(ranking: Ranking, partition: str | None, behind: Position)
 
 
 def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
-    """Return whether the claim might choose an unread run of this group after position `behind`."""
+    """Return whether the claim might choose an unread run of one partition or limit key (`group`).
+
+    Only runs after the queue position `behind` are considered. `ranking` has the runs chosen so far.
+    """
     pick = ranking.pick_at(ranking.load(group, behind), behind)
     if behind == END or pick >= ranking.ledger.closed:
         return False
@@ -325,7 +337,7 @@ def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
 
 
 def unsafe_exclusions(ranking: Ranking, left_out: LeftOut) -> Exclusions:
-    """Return the limit keys, partitions and groups in `left_out` that the claim must stop skipping.
+    """Return the skipped limit keys and partitions (from `left_out`) that the claim must read after all.
 
     Their unread runs could go before the runs that `ranking` has chosen, or fill a slot that it left free.
     """
@@ -341,9 +353,10 @@ def unsafe_exclusions(ranking: Ranking, left_out: LeftOut) -> Exclusions:
 
 
 def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> Exclusions:
-    """Return the limit keys, partitions and groups that the claim's next reads can safely skip.
+    """Return `Exclusions` for the runs that the claim's next reads can skip without changing its choice.
 
-    None of their runs after the queue position `cursor` would be chosen, given the runs in `ranking`.
+    `ranking` has the runs chosen so far, and `cursor` is how far the queue has been read. `loaded` says which
+    partitions and limit keys are busiest.
     """
     ledger = ranking.ledger
     groups = [group for group in ranking.groups if not group_may_win(ranking, group, cursor)]
@@ -355,7 +368,11 @@ def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> E
 
 
 def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contender]:
-    """Return the groups whose next unread run the claim might choose, best first."""
+    """Return the partitions and limit keys whose next unread run the claim might choose, best first.
+
+    `ranking` has the runs chosen so far. `unread` maps each partition or limit key to the queue position at
+    which its unread runs begin.
+    """
     last = ranking.picks[-1] if ranking.is_full and ranking.picks else AFTER_ALL
     closing = ranking.ledger.group_closing
     loads = ranking.loads
@@ -376,7 +393,7 @@ def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contend
 
 
 def _too_loaded(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> list[str]:
-    """Return the groups in a fair queue that have too many runs in progress to get another in this claim.
+    """Return the partitions and limit keys of a fair queue that are too busy to get another run now.
 
     Return an empty list if the claim still has room for more runs.
     """

@@ -56,12 +56,12 @@ def get_group(partition: str | None, limit_key: str | None) -> str:
 
 
 def get_group_partition(group: str) -> str | None:
-    """Return the partition that all rows of a group share, or None if they have none."""
+    """Return the partition in a name from `get_group()`, such as "eu" for "p:eu", or else None."""
     return group[2:] if group[:2] == PARTITION else None
 
 
 def get_group_limit_key(group: str) -> str | None:
-    """Return the limit key that all rows of a group share, or None if they may differ or have none."""
+    """Return the limit key in a name from `get_group()`, such as "api" for "k:api", or else None."""
     return group[2:] if group[:2] == LIMIT_KEY else None
 
 
@@ -92,10 +92,12 @@ class FullAtStart(NamedTuple):
 class CapacityLeft:
     """Tracks the capacity left under each limit while a claim chooses runs one at a time.
 
-    It also records when each limit became full (*closed*), as the number of runs chosen up to then. `closed`
-    has that number for the worker's slots and the queue, and `closed_keys` and `closed_partitions` have it
-    for the other limits. It is 0 for a limit that was already full, and NEVER or missing for one that still
-    has room. `filled_keys` and `filled_partitions` list the limits that the chosen runs have filled.
+    It also records when each limit became full, as the number of runs that had been chosen by then. That
+    number is 0 for a limit that was already full, and NEVER or missing for one that still has room.
+
+    * `closed`: that number for the worker's slots and the queue.
+    * `closed_keys`, `closed_partitions`: that number for each limit key and partition.
+    * `filled_keys`, `filled_partitions`: the limit keys and partitions that the chosen runs have filled.
     """
 
     __slots__ = (
@@ -140,7 +142,10 @@ class CapacityLeft:
         return min(first, self.partition_closing(partition)) if self.is_partitioned else first
 
     def group_closing(self, group: str) -> int:
-        """Return how many runs had been picked when this group ran out of capacity; NEVER if it hasn't."""
+        """Return how many runs had been chosen when a partition or limit key (`group`) ran out of capacity.
+
+        Return NEVER if it still has room.
+        """
         # This is called for every group, so the common case has a shortcut.
         if group[:2] == LIMIT_KEY and not self.is_partitioned:
             closes = self.closed_keys.get(group[2:], NEVER)
@@ -159,7 +164,7 @@ class CapacityLeft:
         return self.is_partitioned and self.partition_closing(partition) != NEVER
 
     def spend(self, partition: str | None, key: str | None, held: bool) -> None:
-        """Count one chosen run against the worker's slots and the limits of its queue, partition and key.
+        """Deduct one chosen run from the capacity of the worker, the queue, its partition and limit key.
 
         `held` means that another worker has locked the run. It will execute there, so it counts only against
         the limits that workers share.
@@ -219,7 +224,7 @@ class FreeCapacity:
 
     * `slots`: the smaller of this worker's free slots and what worker_concurrency still allows.
     * `queue`: the smaller of what the queue's concurrency and rate limits allow, or None if it has neither.
-    * `keys`: the capacity of each limit key that has a limit or a hold. Other keys are unlimited.
+    * `keys`: the capacity of each limit key that is limited or paused. Other keys are unlimited.
     * `partition`: the capacity of an idle partition, or None if the queue has no partition limits. It applies
       to every partition that `partitions` does not list, including the null partition.
     """

@@ -1,31 +1,11 @@
 """Remembers where a worker should start reading a queue, so that it skips the dead rows of claimed runs.
 
-There is one such position, a *cursor*, for each group and rank (negated priority) that may have queued runs.
-All of those runs come after the cursor, except for newly queued ones, which the next poll finds. A queue
-without limits or fairness is treated as one group. A scan of the whole queue (a *full pass*) builds the
-cursors.
+Such a position is called a *cursor*. A queue has one for each priority. If limits or fairness apply, each
+partition or limit key has its own cursors. They change in three ways:
 
-To see that no run can be missed, let S be the snapshot of the last poll, and R any queued (*live*) row.
-
-* If R is not visible in S, the next poll returns it and moves its cursor back before it.
-* If R is visible in S, a poll or a full pass has returned it and set a cursor before it. A cursor advances
-  only to just before the first row that was *seen* live and not claimed, or else to the last row seen. Reads
-  take no locks, so they still see a row that another worker has claimed but not committed. The cursor stays
-  before that row, so nothing needs repair if that claim rolls back. A cursor is dropped only when a read
-  reached the end of its group and rank, and all rows seen were claimed.
-
-A row gets a new transaction id each time it enters the queue. So a row that returns to its old position is
-not visible in S, and the next poll returns it.
-
-Hence a row before a cursor, or in a group and rank without one, is always a row that the next poll returns.
-While polls are exact and follow each other without a gap on one connection, a full pass over the queue finds
-nothing new. It is needed only:
-
-* if there are no cursors: at the start, for a new queue, and after a reconnect, a pause, or a server restart
-  that a pooler hides;
-* if a queue was treated as one group, and groups now matter;
-* to find rows that break these rules: rows restored or edited by hand, and rows skipped for their version
-  until the version of this process became the newest, or for a pause of their workflow until it ended.
+* A scan of the whole queue creates them.
+* A claim moves them forward, past the runs that it took.
+* A poll for newly queued runs moves them back, to just before those runs.
 """
 
 from __future__ import annotations
@@ -45,7 +25,7 @@ MIN_ROWS = 2
 class Arrival(NamedTuple):
     """The queue position of a newly discovered run, which tells claims where to start reading.
 
-    A poll or a scan of the whole queue reports only the earliest run of each queue, group and priority.
+    Only the earliest such run is reported for each queue, priority, and partition or limit key (`group`).
     """
 
     queue: str
@@ -55,7 +35,7 @@ class Arrival(NamedTuple):
 
 
 class GroupCursor(NamedTuple):
-    """A request to read up to `limit` queued runs of one group and priority.
+    """A request to read up to `limit` queued runs of one partition or limit key (`group`) and priority.
 
     `rank` is the negated priority, and `line` is the sequence number after which the read starts.
     """
@@ -67,14 +47,31 @@ class GroupCursor(NamedTuple):
 
 
 class QueueCursors:
-    """The positions (cursors) at which claims start to read one queue, one for each group and priority.
+    """The positions (cursors) at which claims start to read one queue, so that they skip dead rows.
 
     A scan of the whole queue builds them. Claims move them forward, and newly queued runs move them back.
 
-    Without `by_group`, the queue is treated as one group. That is enough if neither fairness nor limits can
-    make a claim skip a row.
+    There is one cursor for each priority. If `by_group` is true, each partition or limit key has its own
+    cursors, which is necessary if fairness or limits can make a claim skip runs.
     """
 
+    # Why no queued run can be missed:
+    #
+    # * If the run wasn't visible in the last poll's snapshot, the next poll finds it and moves its cursor
+    #   back. That includes a run that returns to its old position, because it gets a new transaction id.
+    # * If it was visible, a poll or a full scan has put a cursor before it. A cursor never passes a run that
+    #   was read but not claimed, or one that is unread. It is dropped only when all its runs were claimed.
+    # * Reads take no locks, so they still see a run that another worker has claimed but not committed. The
+    #   cursor stays before that run, so nothing needs repair if that claim rolls back.
+    #
+    # As long as polls follow each other without a gap on one connection, a full scan is needed only:
+    #
+    # * if there are no cursors: at the start, for a new queue, and after a reconnect, a pause, or a server
+    #   restart that a pooler hides;
+    # * if the queue now needs separate cursors for each partition or limit key;
+    # * to find runs that were restored or edited by hand;
+    # * to find skipped runs that have become eligible, because this worker's version is now the newest or
+    #   their workflow was resumed.
     __slots__ = ("_cursors", "_in_order", "by_group", "fair")
 
     def __init__(self, arrivals: Iterable[Arrival], *, by_group: bool, fair: bool = False) -> None:
@@ -97,11 +94,14 @@ class QueueCursors:
             self._move_back(group if self.by_group else WHOLE_QUEUE, rank, line - 1)
 
     def positions(self) -> dict[str, Position]:
-        """Map each group of runs to the queue position from which to read its highest-priority runs."""
+        """Map each partition or limit key to the queue position from which to read its first runs."""
         return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
 
     def get_cursors(self, group: str, after: Position, limit: int) -> list[GroupCursor]:
-        """Return the cursors for reading a group's rows after a position, one for each priority."""
+        """Return the read requests for one partition or limit key (`group`), one for each priority.
+
+        Each asks for up to `limit` runs that follow the queue position `after`.
+        """
         own_rank, line = after
         return [
             GroupCursor(group, rank, max(cursor, line) if rank == own_rank else cursor, limit)

@@ -1,4 +1,4 @@
-"""Defines the limits of queues, partitions and keys, and checks that they are consistent."""
+"""Defines the limits of queues, partitions and limit keys, and checks that they are consistent."""
 
 from __future__ import annotations
 
@@ -127,7 +127,11 @@ class KeyCapacity(NamedTuple):
 
 
 class ScopeUsage(NamedTuple):
-    """The usage of a queue or partition: runs in flight overall and on this worker, and recent starts."""
+    """How much of the limits of a queue, partition or limit key is in use.
+
+    `fleet` counts the runs in progress on all workers, and `here` those on this worker. `starts` counts the
+    runs that started in the last rate period.
+    """
 
     fleet: int = 0
     here: int = 0
@@ -143,8 +147,8 @@ FULL_PARTITION = PartitionCapacity(0, 0)
 class Usage:
     """How much of each concurrency and rate limit is in use when a claim chooses its runs.
 
-    `partitions` and `keys` cover only the partitions and limit keys that the claim has come across. `busy`
-    has the number of runs in progress for each group.
+    `partitions` and `keys` cover only the partitions and limit keys that the claim has come across. In a fair
+    queue, `busy` maps each partition or limit key to its number of runs in progress.
     """
 
     queue: ScopeUsage = NOTHING
@@ -188,7 +192,7 @@ def _least(*counts: int | None) -> int | None:
 
 
 def queue_bucket(queue: str) -> str:
-    """Return the name of the bucket in which a queue's starts are counted for its rate limit."""
+    """Return the name of the counter that tracks how much of a queue's limits is in use."""
     return SEPARATOR.join(("queue", queue))
 
 
@@ -201,7 +205,7 @@ def limit_bucket(key: str) -> str:
 
 
 def limited_keys(buckets: Iterable[str]) -> list[str]:
-    """Return the limit keys in these bucket names, ignoring the buckets of queues and partitions."""
+    """Extract the limit keys from counter names that `limit_bucket()` built. Ignore any other names."""
     start = limit_bucket("")
     return [bucket.removeprefix(start) for bucket in buckets if bucket.startswith(start)]
 
@@ -209,9 +213,9 @@ def limited_keys(buckets: Iterable[str]) -> list[str]:
 def list_starts(
     queue: str, limits: QueueLimits, usage: Usage, rows: Iterable[Candidate]
 ) -> list[tuple[str, str]]:
-    """Return a (run id, bucket) pair for each rate limit that applies to each of these runs.
+    """Return a (run id, counter name) pair for each rate limit that each run in `rows` counts toward.
 
-    A bucket is the name under which the starts of a queue, a partition or a limit key are counted.
+    The counter's name identifies the queue, partition or limit key that has the rate limit.
     """
     starts = []
     for run_id, _, _, partition, key in rows:
@@ -227,9 +231,9 @@ def list_starts(
 def rates_by_bucket(
     queue: str, limits: QueueLimits, partitions: Iterable[str | None], *, of_queue: bool
 ) -> list[tuple[str, Rate]]:
-    """Return the rate limit of each of these partitions, and of the queue itself if `of_queue`.
+    """Return a (counter name, rate limit) pair for each of these partitions that has a rate limit.
 
-    Each is paired with its bucket, the name under which its starts are counted.
+    If `of_queue` is true, include the queue's own rate limit. The names are values of `RateStart.bucket`.
     """
     rates = [(queue_bucket(queue), limits.of_queue.rate)] if of_queue else []
     rates += [(partition_bucket(queue, name), limits.of_partition.rate) for name in partitions]
@@ -248,7 +252,7 @@ WITHIN = (  # In each pair, the first limit must not exceed the second.
 
 
 class Rate(NamedTuple):
-    """A rate limit: at most `limit` starts in any sliding `period`."""
+    """A rate limit: at most `limit` runs or steps may start in any time span of length `period`."""
 
     limit: int
     period: timedelta
@@ -264,9 +268,10 @@ class Rate(NamedTuple):
 def schedule_starts(costs: Sequence[int], rate: Rate, expiries: Sequence[float], first: float) -> list[float]:
     """Return the earliest time at which each waiting step call may start under a rate limit.
 
-    `costs` says how many starts each call counts as, in the order in which the calls start. No cost may
-    exceed the rate's limit, and no call starts before the time `first`. `expiries` has the ascending times at
-    which earlier starts stop counting toward the rate, for just those starts that the calls must wait for.
+    * `costs`: how many units of the rate limit each call uses, in starting order. No cost may exceed the
+      limit.
+    * `expiries`: when the used units that these calls need become available again, in ascending order.
+    * `first`: the earliest time at which any call may start.
     """
     # For each start that the rate allows, the time at which it becomes available.
     available_now = min(sum(costs), rate.limit) - len(expiries)

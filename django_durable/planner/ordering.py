@@ -51,7 +51,7 @@ _by_position = attrgetter("rank", "line")
 
 
 class RankedLine:
-    """The rows that a claim has read, sorted by priority and group for a `Ranking` to pick from."""
+    """The queued runs that a claim has read so far, kept sorted so that it can quickly choose among them."""
 
     __slots__ = (
         "_heads",
@@ -70,10 +70,10 @@ class RankedLine:
     def __init__(
         self, capacity: FreeCapacity, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
     ) -> None:
-        """Start with no rows.
+        """Create an empty collection of runs.
 
-        `busy` counts the runs in flight by group. `served` lists the groups that have recently had a run
-        claimed, and so go last among equally busy groups.
+        For a fair queue, `busy` maps each partition or limit key to its number of runs in progress. `served`
+        lists those that have recently had a run claimed, and so lose ties.
         """
         self.is_fair = is_fair
         self._served = served
@@ -113,8 +113,8 @@ class RankedLine:
     def heads(self, rank: int) -> list[Head]:
         """Return a new heap of the runs that could start next at one priority.
 
-        `rank` is the negated priority. In a fair queue, the heap has the first run of each group, with the
-        least busy group on top. Otherwise it has only the first run.
+        `rank` is the negated priority. In a fair queue, the heap has the first run of each partition or limit
+        key, with the least busy on top. Otherwise it has only the first run.
         """
         opened = self._opened.pop(rank, [])
         if rank in self._stale:
@@ -146,9 +146,9 @@ class RankedLine:
         self._position(row for row in self.rows.values() if row is not None)
 
     def _count_loads(self) -> dict[str, int]:
-        """Return each group's fairness score before this claim; empty unless the queue is fair.
+        """Map each partition or limit key to its fairness score. Return {} unless the queue is fair.
 
-        The score grows with the group's runs in flight, and the group with the lowest goes first.
+        The score grows with the number of runs in progress, and the lowest score goes first.
         """
         if not self.is_fair:
             return {}
@@ -229,15 +229,18 @@ class Ranking:
 
     @property
     def loads(self) -> Mapping[str, int]:
-        """Each group's fairness score (lowest goes first) before this claim has picked any run."""
+        """Map each partition or limit key to its fairness score at the start of the claim.
+
+        The score grows with the number of runs in progress, and the lowest score goes first. To break ties,
+        it is slightly higher for those that have recently had a run claimed.
+        """
         return self._line.loads
 
     def load(self, group: str, position: Position) -> int:
-        """Return the fairness score of a run in this group at this queue position. The lowest goes first.
+        """Return the fairness score of the run at this queue position. The lowest score goes first.
 
-        The score grows with each run that the group has in progress, and with each earlier run of the same
-        group and priority that this claim has chosen. To break ties, it is slightly higher if the group has
-        recently had a run claimed.
+        `group` names the run's partition or limit key. The score is that group's initial score (see `loads`),
+        increased for each of its earlier runs of the same priority that this claim has chosen.
         """
         rank, line = position
         load = self.loads.get(group, 0)
@@ -249,7 +252,7 @@ class Ranking:
     def pick_at(self, load: int, position: Position) -> int:
         """Return how many of the chosen runs would start before a queued run that hasn't been read yet.
 
-        That run is at `position` in the queue, and `load` is its group's fairness score (lowest goes first).
+        `position` is that run's place in the queue, and `load` is its fairness score (lowest goes first).
         """
         return bisect_right(self.picks, (position[0], load, position[1]))
 
@@ -290,8 +293,11 @@ def _advance(heads: list[Head], load: int, subqueue: Subqueue, at: int) -> None:
 class StoppedBy(NamedTuple):
     """The limits that kept a claim from taking more runs.
 
-    If the plan took every queued run and reached no limit, only `queue_ended` is set. `partitions` and
-    `limit_keys` list the full partitions and keys that known rows are waiting for, in queue order.
+    * `queue_ended`: the claim chose every queued run.
+    * `slots`: the worker has no room for another run.
+    * `queue`: the queue's concurrency or rate limit was reached.
+    * `partitions`, `limit_keys`: those that are full, and in which the claim found more queued runs. They are
+      listed in queue order.
     """
 
     queue_ended: bool
@@ -328,7 +334,7 @@ def stopped_by(
     """Return the limits that kept a claim from choosing more runs.
 
     `rows` has all the runs that the claim read, and `ranking` has those that it chose. `unread` lists the
-    groups that still have unread runs. `ended` is true if the whole queue was read.
+    partitions and limit keys that still have unread runs. `ended` is true if the whole queue was read.
     """
     taken = {row.id for row in ranking.rows}
     waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_position)

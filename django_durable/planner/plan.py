@@ -45,12 +45,18 @@ FIRST_WINDOW = 4
 
 
 def window_size(slots: int, windows: int = 0) -> int:
-    """Return how many rows a claim reads next. The size doubles with each window already read."""
+    """Return how many queued runs a claim should read next to fill `slots` free slots.
+
+    `windows` is the number of reads that it has already made. Each one doubles the size.
+    """
     return max(slots, 1) * FIRST_WINDOW << windows
 
 
 class Seek(NamedTuple):
-    """A request to read up to `limit` rows of a group, starting after the position `after`."""
+    """A request to read up to `limit` queued runs of one partition or limit key (`group`).
+
+    The read starts after the queue position `after`.
+    """
 
     group: str
     after: Position
@@ -82,10 +88,10 @@ class Planner:
         busy: Mapping[str, int] | None = None,
         served: Iterable[str] = (),
     ) -> None:
-        """Start a plan with the given free capacity.
+        """Prepare to choose runs that fit within `capacity`.
 
-        `busy` counts the runs in flight by group. `served` lists the groups that have recently had a run
-        claimed, and so go last among equally busy groups.
+        For a fair queue, `busy` maps each partition or limit key to its number of runs in progress. `served`
+        lists those that have recently had a run claimed, and so lose ties.
         """
         self._line = RankedLine(capacity, busy or {}, fair, served)
         self._reading = ReadProgress()
@@ -112,13 +118,16 @@ class Planner:
         self._take_in(rows)
 
     def read_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
-        """Add rows that were read from one group. `ended` means that the group has no more."""
+        """Give the planner the runs that were read from one partition or limit key (`group`).
+
+        `ended` means that it has no more queued runs.
+        """
         if self._is_answer():
             self._reading.advance_group(group, rows, ended)
         self._take_in(rows)
 
     def directory(self, positions: Mapping[str, Position], complete: bool) -> None:
-        """Tell the planner which groups have queued runs, so that it can request runs group by group.
+        """Tell the planner which groups (partitions or limit keys) have queued runs.
 
         `positions` maps each group to a queue position at or before its first unread run. Include the groups
         that were already read or skipped. Only those in `full_groups` may be omitted.
@@ -130,7 +139,11 @@ class Planner:
         self._ranking = None
 
     def recount(self, capacity: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
-        """Update the free capacity and the runs in flight after a new count. None keeps the old value."""
+        """Give the planner new figures after the usage of the limits was counted again.
+
+        `capacity` is what the limits still allow, and `busy` maps each partition or limit key to its number
+        of runs in progress. An omitted argument keeps its old value.
+        """
         line = self._line
         line.recount(capacity or line.capacity, line.busy if busy is None else busy)
         self._reading.recount(line.full)
@@ -184,7 +197,7 @@ class Planner:
 
     @property
     def window(self) -> int:
-        """The number of rows to read next. Each window is twice as large as the one before."""
+        """The number of queued runs to fetch in the next read. It doubles after each read."""
         return window_size(self._line.capacity.slots, self._windows)
 
     @property
@@ -195,7 +208,7 @@ class Planner:
 
     @property
     def exclusions(self) -> Exclusions:
-        """The keys, partitions and groups whose rows the next read should skip."""
+        """The limit keys and partitions whose runs the caller should skip in its next read of the queue."""
         self._ranked()
         return self._reading.exclusions
 
@@ -210,10 +223,10 @@ class Planner:
         return [LIMIT_KEY + key for key in full.keys] + named
 
     def request_groups(self) -> list[Seek]:
-        """Return the next reads: one for each group whose unread runs might be claimed, best group first.
+        """Return a read request for each partition or limit key whose unread runs might be claimed.
 
-        There is at most one read per free slot. The list is empty until `directory()` has been given all of
-        the queue's groups.
+        The most promising come first, and there is at most one per free slot. The list is empty until
+        `directory()` has been called with `complete=True`.
         """
         self._ranked()
         self._requested_in_pass = self._reading.passes
@@ -223,7 +236,7 @@ class Planner:
 
     @property
     def stopped_by(self) -> StoppedBy:
-        """The limits that keep more runs out of the plan, judging by the rows read so far."""
+        """The limits that keep the claim from choosing more runs, judging by the runs read so far."""
         ranking = self._ranked()
         reading = self._reading
         unread = [group for group, position in (reading.unread or {}).items() if position != END]
@@ -271,7 +284,7 @@ class Planner:
         return not self._contenders
 
     def _lift_unsafe_exclusions(self, ranking: Ranking) -> bool:
-        """Stop skipping the limit keys, partitions and groups whose runs the claim might now choose.
+        """Stop skipping the limit keys and partitions whose runs the claim might now choose.
 
         Return whether there were any.
         """
@@ -290,10 +303,10 @@ class Planner:
         return self._loaded
 
     def _depth(self, found: Contender, groups: int) -> int:
-        """Return how many queued runs to read next from the group `found`.
+        """Return how many queued runs to read next from one partition or limit key (`found`).
 
-        Divide the worker's free slots equally among the `groups` competing groups, and double that share.
-        Never read more runs than this group could still get.
+        `groups` is how many of them compete for the worker's free slots. Read twice an equal share of the
+        slots, but no more runs than could still be chosen.
         """
         slots = max(self._line.capacity.slots, 1)
         share = min(slots, -(-2 * slots // groups))  # rounded up
