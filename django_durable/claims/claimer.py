@@ -493,7 +493,7 @@ class Claimer:
         hints = self.hints[queue]
         now = time.monotonic()
         is_queue_locked = result.peer_at_work and result.planner is None
-        locked = [None] if is_queue_locked else result.held_keys
+        locked = [None] if is_queue_locked else result.keys_locked_by_peers
         hints.locked_since = {key: hints.locked_since.get(key, now) for key in locked}
         for key in [key for key, since in hints.locked_since.items() if now - since > LONG_LOCK]:
             hints.locked_since[key] = math.inf

@@ -48,7 +48,7 @@ class ClaimResult:
     leaves_woken: bool = False  # A per-worker limit may be holding back a woken run.
     leaves_capacity: bool = False  # Capacity of a limit key was left to another queue.
     has_rates: bool = False  # A rate limit may be holding back a run.
-    held_keys: Set[str] = frozenset()  # the limit keys that peers have locked
+    keys_locked_by_peers: Set[str] = frozenset()
     batch_rows: Sequence[Rows] = ()  # the rows of each statement of the batch that was sent with the claim
 
     @property
@@ -80,8 +80,8 @@ class LimitedClaim:
         capacity = counter.capacity
         self.has_capacity = capacity.slots > 0 and (capacity.queue is None or capacity.queue > 0)
         self.planner = Planner(capacity, fair=counter.limits.fair, busy=counter.usage.busy, served=served)
-        self.keys_held: set[str] = set()
-        self.keys_elsewhere: set[str] = set()
+        self.locked_keys: set[str] = set()
+        self.keys_locked_by_peers: set[str] = set()
         self.rows_elsewhere = False
         self.has_missed = False  # whether the claim committed without getting the runs that it chose
 
@@ -102,10 +102,10 @@ class LimitedClaim:
             runs,
             self.planner,
             has_more=self.has_missed,
-            peer_at_work=bool(self.keys_elsewhere),
-            met_peers=bool(self.keys_elsewhere) or self.rows_elsewhere or self.has_missed,
+            peer_at_work=bool(self.keys_locked_by_peers),
+            met_peers=bool(self.keys_locked_by_peers) or self.rows_elsewhere or self.has_missed,
             has_rates=self.counter.has_rates,
-            held_keys=self.keys_elsewhere,
+            keys_locked_by_peers=self.keys_locked_by_peers,
         )
 
     def _take_plan(self, commits: bool) -> list[Run]:
@@ -126,7 +126,7 @@ class LimitedClaim:
             keys = [row.limit_key for row in plan if row.limit_key is not None]
             wanted = Counter(key for key in keys if key in counter.usage.keys)
             runs, elsewhere = self._try_plan(plan, wanted, commits)
-            gives_way = bool(elsewhere) and self.yields and not self.keys_held
+            gives_way = bool(elsewhere) and self.yields and not self.locked_keys
             if runs or gives_way:
                 return runs
             if commits:
@@ -155,9 +155,9 @@ class LimitedClaim:
         starts = list_starts(counter.queue, counter.limits, counter.usage, plan)
         ids = [row.id for row in plan]
         runs = claim.take_planned(ids, starts, counter.build_check(wanted), commits=commits)
-        self.keys_held.update(key for keys, _ in locked for key in keys)
-        elsewhere = wanted.keys() - self.keys_held
-        self.keys_elsewhere |= elsewhere
+        self.locked_keys.update(key for keys, _ in locked for key in keys)
+        elsewhere = wanted.keys() - self.locked_keys
+        self.keys_locked_by_peers |= elsewhere
         return runs, elsewhere
 
     def _read_until_final(self) -> None:

@@ -47,7 +47,7 @@ def repair_database(using: str) -> None:
     if connections[using].vendor != "postgresql":
         return
     had_foreign_xids = False
-    if _has_runs(using):
+    if _has_tables(using):
         had_foreign_xids = _replace_foreign_xids(using)
     if had_foreign_xids or find_lagging_sequences(using, most=SAMPLE_SIZE):
         for sequence, highest in find_lagging_sequences(using).items():
@@ -83,7 +83,7 @@ def _read_highest_numbers(using: str, most: int | None) -> dict[str, int | None]
     """Map each of the package's sequences to the highest value found in the column that it fills."""
     primary_keys = {(model._meta.db_table, "id"): model for model in _list_models()}
     run_numbers = {}
-    if _has_runs(using):
+    if _has_tables(using):
         (row,) = statements.fetch("select_highest_numbers", {"newest": SAMPLE_SIZE, "most": most}, using)
         run_numbers = dict(zip(RUN_COLUMNS, row, strict=True))
     tables, columns = zip(*primary_keys, *run_numbers, strict=True)
@@ -104,7 +104,7 @@ def _list_models() -> list[type[models.Model]]:
     return [model for model in own if isinstance(model._meta.pk, models.AutoField)]
 
 
-def _has_runs(using: str) -> bool:
+def _has_tables(using: str) -> bool:
     """Return whether the migrations have created the tables for runs in this database."""
     # Of those tables, this one is created last.
     return Turn._meta.db_table in connections[using].introspection.table_names()

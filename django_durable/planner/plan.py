@@ -113,7 +113,7 @@ class Planner:
         `rows`, `reached` is the position at which it stopped.
         """
         self._windows += 1
-        if self._is_answer():
+        if self._is_request_current():
             self._reading.advance(rows, ended, reached)
         self._take_in(rows)
 
@@ -122,7 +122,7 @@ class Planner:
 
         `ended` means that it has no more queued runs.
         """
-        if self._is_answer():
+        if self._is_request_current():
             self._reading.advance_group(group, rows, ended)
         self._take_in(rows)
 
@@ -242,7 +242,7 @@ class Planner:
         unread = [group for group, position in (reading.unread or {}).items() if position != END]
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
-    def _is_answer(self) -> bool:
+    def _is_request_current(self) -> bool:
         """Return whether the planner's last read request is still current.
 
         It isn't if the planner has since rewound to read runs that it had skipped.

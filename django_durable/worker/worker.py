@@ -463,7 +463,7 @@ class Worker:
             return True
         self._check_memory()
         if slots.is_spent:
-            return self._is_ready_for_recycling()
+            return self._advance_recycling()
         if options.burst:
             return self._burst.check()
         return False
@@ -479,7 +479,7 @@ class Worker:
             self._recycling_reason = f"at {used} MB, as --max-memory is {limit}"
             slots.accept_no_more()
 
-    def _is_ready_for_recycling(self) -> bool:
+    def _advance_recycling(self) -> bool:
         """Return whether all runs have ended, so that the worker can exit and be replaced.
 
         Log the runs that it is still waiting for.
