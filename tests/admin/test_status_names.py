@@ -25,7 +25,7 @@ def test_queryset_filters_accept_a_status_by_its_display_name_or_its_stored_valu
 
 
 @pytest.mark.parametrize("label", sorted(STATUS_NAMES.keys() - set(Status)))
-def test_queryset_filters_reject_a_display_name_that_has_no_stored_status(label):
+def test_filtering_a_queryset_by_a_display_only_status_raises_invalid_option(label):
     for name in (label, str(STATUS_NAMES[label])):
         with pytest.raises(InvalidOption, match="not a stored status"):
             WorkflowStatus.objects.filter(status__in=["failed", name])

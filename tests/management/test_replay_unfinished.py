@@ -63,7 +63,7 @@ def causes(*arguments):
     return [(group["runs"], group["cause"]) for group in check(*arguments)["mismatches"]]
 
 
-def test_unchanged_code_matches_and_finished_runs_are_left_out():
+def test_replay_ignores_finished_runs_and_reports_no_mismatch_for_unchanged_code():
     async def branches():
         await asyncio.gather(charge.acall(), arecv("packed"))
 

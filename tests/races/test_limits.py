@@ -21,7 +21,9 @@ def test_concurrent_calls_that_create_the_same_limit_merge_their_values_into_one
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_an_edit_waits_for_another_edit_and_keeps_its_committed_values(race: Race, commits: bool) -> None:
+def test_a_second_queue_update_waits_for_the_first_and_keeps_what_the_first_committed(
+    race: Race, commits: bool
+) -> None:
     Queue.objects.set("q", concurrency=5)
     with race.holding(Queue.objects.set, "q", concurrency=2, commits=commits):
         second = race.blocked(Queue.objects.set, "q", fair=True)

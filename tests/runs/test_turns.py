@@ -213,7 +213,7 @@ def test_the_admin_links_an_ordered_run_to_its_blocker_and_run_again_queues_behi
     assert Turn.objects.filter(state="waiting").count() == 2
 
 
-def test_blocked_ordered_runs_can_expire_or_pass_deadlines_but_their_timeouts_do_not_start(apply):
+def test_a_run_awaiting_its_turn_is_cancelled_by_expiry_or_deadline_but_not_by_timeout(apply):
     first = apply.enqueue(1, "waits")
     expires = apply.using(expires_in=10).enqueue(1, "a")
     late = apply.using(deadline=first.record.created_at + timedelta(seconds=10)).enqueue(1, "b")

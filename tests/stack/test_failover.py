@@ -145,7 +145,7 @@ def test_a_run_stuck_on_a_frozen_primary_finishes_on_the_promoted_replica(
     assert replica.query("SELECT entry FROM ledger") == [(1,)]
 
 
-def test_a_frozen_worker_loses_a_run_whose_row_it_has_locked(project, postgres):
+def test_another_worker_takes_over_a_run_even_if_a_frozen_worker_holds_its_row_lock(project, postgres):
     enqueue(project, "slow")
     frozen = project.worker()
     wait_at(project, "first")

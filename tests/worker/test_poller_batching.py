@@ -166,7 +166,9 @@ def test_a_worker_that_released_stalled_prefetched_runs_does_not_also_release_it
     assert (given_back, full.pool.unstarted) == ([], 1)
 
 
-def test_runs_that_were_prefetched_are_released_if_runs_end_slowly(full, given_back, clock, monkeypatch):
+def test_prefetched_runs_return_to_the_queue_after_waiting_too_long_for_a_slot(
+    full, given_back, clock, monkeypatch
+):
     monkeypatch.setattr("django_durable.worker.pool.slots.STALLED", 30.0)
     clock.now += 2 * MAX_WAIT_FOR_SLOT
     full.tick()

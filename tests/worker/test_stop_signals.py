@@ -50,7 +50,7 @@ class TestStopRequests:
         until(lambda: requests.wants_force, SECONDS)
         assert requests.exit_code == 143
 
-    def test_a_call_of_stop_does_not_count_as_the_first_signal(self, requests):
+    def test_one_sigterm_after_calling_stop_does_not_force_shutdown(self, requests):
         requests.stop()
         os.kill(os.getpid(), signal.SIGTERM)
         assert requests.wakeup.wait(SECONDS)

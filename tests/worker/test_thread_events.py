@@ -59,7 +59,7 @@ def test_all_threads_waiting_for_the_same_checkpoint_are_woken(threads):
             each.result(PATIENCE)
 
 
-def test_a_refused_checkpoint_raises_in_the_thread_that_waits(threads):
+def test_a_write_error_is_raised_in_the_thread_waiting_for_that_write(threads):
     receipt = in_flight()
     waits = threads.submit(receipt.wait)
     asleep(receipt, 1)

@@ -362,7 +362,7 @@ def test_an_unusual_exception_in_a_child_reaches_the_parent_without_a_retry(drai
     assert tries == [1]
 
 
-def test_a_rewound_parent_succeeds_although_its_earlier_child_is_stored_under_an_alias(drain):
+def test_a_rewound_parent_succeeds_if_its_existing_child_has_a_renamed_workflows_old_name(drain):
     @workflow(name="new name", aliases=["old name"])
     def child():
         return "found"
