@@ -106,9 +106,10 @@ class ClaimRequest:
     waits: bool = False  # whether to wait for other workers' claims first
 
     def tries_again(self, result: ClaimResult) -> bool:
-        """Return whether to retry the claim immediately, because it got no runs although some are queued.
+        """Return whether to repeat the claim at once.
 
-        A claim isn't retried if it was sent with a batch of writes, or if it was prefetching runs.
+        It is repeated if it took no runs although some are left, unless it was sent with a batch of writes or
+        asked for more runs than there are free slots.
         """
         return result.has_more and not (result.runs or self.batch or self.is_ahead)
 

@@ -108,7 +108,7 @@ def exit_on_broken_pipe() -> Iterator[None]:
 
 
 def _write_to_nobody() -> None:
-    """Redirect stdout to the null device, so that Python's flush at exit does not fail again."""
+    """After a broken pipe, redirect stdout to the null device, so that the flush at exit doesn't fail too."""
     nowhere = os.open(os.devnull, os.O_WRONLY)
     os.dup2(nowhere, sys.stdout.fileno())
     os.close(nowhere)

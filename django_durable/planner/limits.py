@@ -60,7 +60,10 @@ class QueueLimits(NamedTuple):
 
     @property
     def has_fleet_budget(self) -> bool:
-        """Whether the queue has a limit that all workers share, which is counted under a lock on its row."""
+        """Whether the queue or its partitions have a concurrency or rate limit that all workers share.
+
+        If so, a claim locks the queue's row.
+        """
         fleet = (self.concurrency, self.rate_limit, self.partition_concurrency, self.partition_rate_limit)
         return any(limit is not None for limit in fleet)
 

@@ -31,11 +31,10 @@ NO_STATEMENTS = frozenset({"fragments"})
 
 
 class PlannerSetting(StrEnum):
-    """How PostgreSQL should plan a statement. A .sql file can list these in a `-- planner` header line.
+    """An option that changes how PostgreSQL plans a statement.
 
-    Several values are separated with commas.
-
-    By default, a statement gets a generic plan without sequential scans, which is kept for five seconds.
+    A .sql file lists its options in a `-- planner` header line, separated by commas. By default, the plan is
+    generic, avoids sequential scans and is kept for five seconds.
     """
 
     # The statement must read in index order. If the statistics show an empty queue or table, reading

@@ -135,9 +135,9 @@ class PublishedValues:
             wanted["key__lt"] = rows[0].key
 
     def read_pending(self) -> list[PublishedValue]:
-        """Return the messages that were sent to the run and that it hasn't received yet, newest first.
+        """Return up to MAX_SHOWN messages that the run hasn't received, newest first.
 
-        These include the arguments of later enqueue calls that were ignored because they reused the run's id.
+        If an enqueue reused the run's id, its ignored arguments are stored as a message, and appear too.
         """
         values = []
         # Ordered by id alone, PostgreSQL might walk the primary key through the messages of all runs.

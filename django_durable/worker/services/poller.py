@@ -55,7 +55,10 @@ class FullPoll(NamedTuple):
 
 
 class FullPolls:
-    """Tracks requests to poll all queues. A worker in burst mode uses them to decide when to exit."""
+    """Tracks whether a poll of all queues is pending, and whether the last one found work.
+
+    In burst mode, a worker exits only after such a poll has found none.
+    """
 
     def __init__(self) -> None:
         self.requested = 0  # the sequence number of the latest request

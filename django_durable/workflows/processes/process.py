@@ -187,7 +187,10 @@ class WorkerLink:
 
 
 class ProcessLoan:
-    """Lets a waiting task process free its run's worker slot for other runs, by messaging the worker."""
+    """Lends a task's worker slot to other runs while the task waits.
+
+    The task is in a separate process, so this class sends messages to the worker.
+    """
 
     def __init__(self, worker: WorkerLink) -> None:
         self._worker = worker

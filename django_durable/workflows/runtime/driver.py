@@ -350,9 +350,10 @@ async def _await(context: WorkflowContext | None, request: Any, on_cancel: Calla
 
 
 def record_loss(error: BaseException, context: WorkflowContext | None) -> None:
-    """If `error` must stop the workflow function, as Suspended does, make all later durable calls raise it.
+    """Keep a workflow function from catching an error such as Suspended and carrying on.
 
-    The function then can't carry on by catching it.
+    If `error` is in LOST or was caused by a deploy, store it on `context`, so that later durable calls raise
+    it again.
     """
     if context is None or context.broken_by is not None:
         return

@@ -188,10 +188,10 @@ class RecordedStepCall(StepCall):
         return UserCodeRetryState(self.context.using, subject)
 
     def recover(self, error: BaseException) -> Operation:
-        """Handle an error that doesn't count as a failed attempt: wait until the step can be repeated.
+        """Return False if `error` counts as a failed attempt.
 
-        Such errors are Snooze, an outage, and a transaction conflict in an atomic step. Return True after the
-        wait, or False if the error does count.
+        Otherwise, wait until the step can be repeated and return True. That applies to Snooze, an outage, and
+        an atomic step's transaction conflict. An error that a deploy has caused is raised.
         """
         context = self.context
         if isinstance(error, exceptions.Snooze):
