@@ -59,7 +59,7 @@ class Account:
     @property
     def left_it_to_peers(self) -> bool:
         planned = self.planned
-        return planned is not None and planned.yields and planned.keys_elsewhere and not self.ids
+        return planned is not None and planned.yields and planned.keys_locked_by_peers and not self.ids
 
     def expected(self, world: QueueWorld, taken_by_others: set[str]) -> list[str]:
         if self.planned is None or self.left_it_to_peers:
