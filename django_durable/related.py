@@ -58,10 +58,11 @@ class Runs:
             self._connect(model)
 
     def _connect(self, sender: type[models.Model], **kwargs: Any) -> None:
-        """Connect pre_delete and post_delete receivers for the models that have this attribute.
+        """Connect the signal receivers that cancel a model instance's runs when the instance is deleted.
 
-        Their parents and all other models that use the same table are connected too. For example, if a row is
-        deleted through a proxy model, Django sends the signals with the proxy as the sender.
+        They are connected for each model that has this `Runs` attribute, and for its parent and proxy models.
+        A row can be deleted through any of those, and Django then sends the signals with that model as the
+        sender.
         """
         concrete = sender._meta.concrete_model  # This is None until the class is complete.
         family = list(iter_subclasses(concrete)) if concrete else []

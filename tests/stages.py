@@ -168,6 +168,7 @@ SLOW = (
     "database/test_daylight_saving.py",
     "database/test_prepared_statements.py",
     "health/test_health.py::test_a_",
+    "health/test_health.py::test_the_health_check_reports",
     "health/test_health.py::test_an_unsuccessful_undo",
     "health/test_health.py::test_the_deep_health_check_names",
     "maintenance/test_retention_of_children.py",

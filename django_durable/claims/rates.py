@@ -74,12 +74,12 @@ class Answer(NamedTuple):
 
 
 class OldestWaiters:
-    """Caches a lower bound on the `RateWaiter` ids of each limit key, so that queries can skip dead rows.
+    """Caches the id at which to start looking for a limit key's `RateWaiter` rows, to skip deleted ones.
 
-    Waiters are inserted only while their key is locked. A transaction that holds the lock can therefore take
-    the first waiter's id as the bound, or the sequence's next value if there is no waiter.
+    Waiters are inserted only while their key is locked. A transaction that holds the lock can therefore cache
+    the first waiter's id, or the sequence's next value if there is no waiter.
 
-    A failover can make a bound wrong, so the cache expires after FULL_DISCOVERY_INTERVAL. Until then, the
+    A failover can make a cached id wrong, so the cache expires after FULL_DISCOVERY_INTERVAL. Until then, the
     only harm is that steps may start out of order.
     """
 

@@ -104,9 +104,10 @@ class FrontReader:
         return Window(rows, ended=len(rows) < size and reached is None, reached=reached)
 
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
-        """Read more runs of the partitions and limit keys that the planner requests.
+        """Fetch more queued runs for the planner, which chooses the runs that the worker claims.
 
-        Return a (request, runs) pair for each.
+        Each of the planner's requests (a `Seek`) names a partition or limit key, a queue position to start
+        after, and a maximum number of runs. Return each request paired with the runs found for it.
         """
         seeks = planner.request_groups()
         starts = [GroupCursor(seek.group, *seek.after, seek.limit) for seek in seeks]

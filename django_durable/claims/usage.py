@@ -2,7 +2,7 @@
 
 A plain count of the runs in progress (*in flight*) would also read the dead index entries of finished runs.
 To avoid that, each run gets a *claim number* (`claim_seq`) from an increasing sequence when it is claimed,
-and counts start at a lower bound on that number.
+and a count skips the numbers below a cached *bound*, under which no run is still in progress.
 
 A run keeps its number for exactly as long as it counts toward limits, which can include time spent waiting.
 If it returns to the queue, it loses the number, and gets a new one when it is next claimed. Its queue and
@@ -66,17 +66,18 @@ from django_durable.planner.plan import window_size
 # The seconds between polls. A count reads only the dead rows that accumulate in this time.
 POLL_INTERVAL = 1.0
 
-# A claim that has seen this many full keys or partitions is likely to find more.
+# A claim that has seen this many limit keys or partitions with no capacity left is likely to find more.
 MANY_FULL = 20
 # The maximum number of limits to check. Each takes about a microsecond.
 MAX_LIMITS = 2000
 
 
 class ClaimNumbers:
-    """Polls the sequence behind `claim_seq`, the number that each run gets when it is claimed.
+    """Keeps the queries that count runs in progress fast, by tracking which old runs they can skip.
 
-    The polls let the lower bounds in `oldest` advance, so that queries which count the runs in progress can
-    skip dead rows. A claim sends the poll just before those queries, in the same round trip.
+    Each run gets an increasing number, `claim_seq`, from a database sequence when a worker claims it. This
+    class polls that sequence to learn which numbers belong to transactions that have ended. With that,
+    `oldest` can work out the `claim_seq` at which each count may start without missing a run.
     """
 
     def __init__(self, using: str, sequence: str = "durable_claim_seq") -> None:
@@ -91,10 +92,10 @@ class ClaimNumbers:
         self._is_usable = False  # whether the sequence always increases, and this role may read pg_locks
 
     def forget_if_unreliable(self) -> None:
-        """Discard the lower bounds that speed up counting runs in progress, if they may be wrong.
+        """Forget which old runs can be skipped when counting runs in progress, if that may have changed.
 
-        They may be wrong on a new connection, and inside atomic(), where a rollback could put a finished run
-        back in progress.
+        It may have changed if the database connection is new, as after a failover. It may also change inside
+        atomic(), where a rollback could put a finished run back in progress.
         """
         connection = get_driver_connection(self.using)
         if connections[self.using].in_atomic_block or connection is not self._connection:
@@ -110,10 +111,10 @@ class ClaimNumbers:
         return [last, ("select_open_draws", self._params)] if self._is_usable else [last]
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
-        """Record the results of the queries from `build_poll()`, so that the bounds in `oldest` can rise.
+        """Record the results of the queries from `build_poll()`, so that counts can skip more finished runs.
 
-        If the database sequence has gone backward, the bounds are invalid. `oldest` is then replaced, and the
-        caller must repeat any count that used it.
+        If the `claim_seq` sequence has gone backward, skipping could miss runs in progress. The cache
+        `oldest` is then replaced, and the caller must repeat any count that used it.
         """
         if not results:
             return
@@ -133,10 +134,10 @@ MAX_BUCKETS = 20_000
 
 
 class OldestInFlight:
-    """Lower bounds on the `claim_seq` of the runs in progress, for each queue and limit key (a *bucket*).
+    """Caches, for each queue and limit key (a *bucket*), a `claim_seq` below which no run is in progress.
 
     A run gets its `claim_seq` from a sequence when it is claimed. A query that counts the runs in progress
-    starts at the bound, and so skips the dead index entries of older runs.
+    starts at the cached number, and so skips the dead index entries of older runs.
     """
 
     __slots__ = ("_in_progress", "_oldest", "_over", "last")
@@ -149,10 +150,11 @@ class OldestInFlight:
         self._in_progress: AbstractSet[str] = frozenset()
 
     def record_poll(self, last: int, in_progress: AbstractSet[str]) -> None:
-        """Record the state of the `claim_seq` sequence, which limits how far the lower bounds may advance.
+        """Note which claims may be uncommitted, so that later counts of runs in progress don't skip them.
 
-        `last` is the sequence's last value, and `in_progress` has the open transactions that have used the
-        sequence. Until they end, they may still commit runs with numbers up to `last`.
+        `last` is the latest number (`claim_seq`) given to a claimed run. `in_progress` has the ids of the
+        open transactions that have taken such numbers. Until they end, they may still commit runs with
+        numbers up to `last`.
         """
         if self._in_progress.isdisjoint(in_progress):
             self._over = self.last
@@ -167,14 +169,15 @@ class OldestInFlight:
 
     @property
     def buckets(self) -> Collection[str]:
-        """The queues and limit keys for which a lower bound on `claim_seq` is known."""
+        """The queues and limit keys with a cached `claim_seq` from which to count their runs in progress."""
         return self._oldest.keys()
 
     def record(self, bucket: str, first: int | None) -> None:
-        """Update the lower bound on `claim_seq` for a queue or limit key, after counting its runs.
+        """After counting the runs in progress of a queue or limit key, store where the next count can start.
 
         `first` is the lowest `claim_seq` that the count found, or None if no run was in progress. The count
-        must have used `get(bucket)` as its lower bound, and must have begun after the last `record_poll()`.
+        must have covered all numbers from `get(bucket)` up, and must have begun after the last
+        `record_poll()`.
         """
         if bucket not in self._oldest and len(self._oldest) >= MAX_BUCKETS:
             self._oldest.clear()
@@ -222,7 +225,7 @@ FULL_KEY = KeyCapacity(0, False)
 def build_count_params(queue: str, executor: UUID, oldest: OldestInFlight) -> dict[str, Any]:
     """Return the SQL parameters for counting a queue's runs in progress.
 
-    `executor` is this worker's id. `oldest` supplies a lower bound that lets the count skip dead rows.
+    `executor` is this worker's id. `oldest` supplies the `claim_seq` below which no run is in progress.
     """
     return {"queue": queue, "executor": executor, "oldest": oldest.get(queue_bucket(queue))}
 

@@ -111,7 +111,11 @@ def visible() -> list[str]:
 
 
 def routed(queue: str | None) -> str | None:
-    """Return the database that the routers choose for a queue; None if the project has only one."""
+    """Return the alias of the database that stores a queue's runs, according to DATABASE_ROUTERS.
+
+    If no router chooses one, return the alias of the main database. Return None, without asking the routers,
+    if django_durable uses only one database.
+    """
     if not has_several():
         return None
     name = queue or "default"

@@ -160,13 +160,14 @@ def send(statements: Sequence[Statement], using: str) -> list[StatementResult]:
 
 @contextmanager
 def raw_transaction(using: str) -> Iterator[None]:
-    """Make the block's statements one transaction, without a round trip for BEGIN.
+    """Run the `with` block in a transaction that needs fewer round trips than `atomic()`.
 
-    BEGIN and the planner settings are sent with the first statements. To save the round trip for COMMIT too,
-    send "commit" with the last ones.
+    BEGIN and the settings for PostgreSQL's query planner go in the same query as the block's first
+    statements. The transaction commits when the block ends, or rolls back if it raises. To save another round
+    trip, the block can add the "commit" statement to its last `send()`.
 
-    The connection must be in autocommit mode, and `sends_together` must be true. Django doesn't know about
-    this transaction, so the block must not run the project's code.
+    The connection must be in autocommit mode and allow several statements per query (see `sends_together()`).
+    Django doesn't know about this transaction, so the block must not call user code.
     """
     connection = connections[using]
     token = _raw_transaction.set(_RawTransaction(using))

@@ -476,10 +476,10 @@ class WhyWaiting:
         return Reason(cause=Cause.NEXT, text=text % words, queue=run.queue, used=count)
 
     def _add_cause(self, wait: Reason) -> Reason:
-        """Return the reason `wait`, extended with why an awaited run is itself waiting.
+        """Extend a reason such as "waiting for a child" with its cause, such as "its queue is paused".
 
-        For example, a parent may wait for a child whose queue is paused. The oldest waiting run in
-        `wait.runs` is used. If there is none, return `wait` unchanged.
+        `wait.runs` has the ids of the awaited runs. The cause comes from the oldest of them that is itself
+        waiting. If none is, return `wait` unchanged.
         """
         if not wait.runs or self.in_brief or self.depth >= DEEPEST:
             return wait

@@ -120,9 +120,10 @@ def may_be_sealed(text: str | None) -> bool:
 
 
 def unseal(text: str) -> str:
-    """Decode a stored error that the project's serializer has encoded, or raise PayloadUnreadable.
+    """Return a stored exception's JSON, undoing any encoding (such as encryption) by DURABLE["SERIALIZER"].
 
-    Return any other string unchanged.
+    Text that isn't encoded is returned unchanged. Raise PayloadUnreadable if a different serializer encoded
+    the text, or if decoding fails.
     """
     envelope = _parse_outside(text) if may_be_sealed(text) else {}
     if SEALED not in envelope:

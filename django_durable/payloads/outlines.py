@@ -124,10 +124,11 @@ def _outline_instance(instance: Model, budget: int) -> Outline:
 
 
 def _outline_record(record: Any, budget: int) -> Outline:
-    """Summarize a dataclass or named tuple as a list of strings, for comparing arguments during a replay.
+    """Summarize a dataclass or named tuple argument as strings, so that a replay can tell if it changed.
 
     Fields with defaults are ignored, because a deploy may add some, and they often hold caches or counters.
-    If a field can't be summarized, such as a connection, every string becomes the placeholder OPAQUE.
+    If any other field has a value that can't be compared, such as a connection, the whole object is treated
+    that way: the list then contains only the marker OPAQUE.
     """
     kind = type(record)
     if is_dataclass(kind):

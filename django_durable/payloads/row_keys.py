@@ -89,7 +89,11 @@ def expand_row_keys(keys: Iterable[str], *, parents: bool = True) -> list[str]:
 
 
 def list_prefixes(model: type[Model], using: str) -> list[str]:
-    """Return the key prefixes, such as "shop.order:", that this model's rows in `using` may have."""
+    """Return the prefixes with which to find runs that are linked by `about=` to any row of this model.
+
+    A link is stored as a string such as "shop.order:7", whose prefix is "shop.order:". Parent models, child
+    models and former model names each add a prefix. `using` is the database that holds the rows.
+    """
     return expand_row_keys([_build_prefix(model, find_primary(model, using))])
 
 

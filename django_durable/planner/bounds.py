@@ -1,9 +1,14 @@
-"""Tracks how far a claim has read its queue, and decides whether it needs to read more.
+"""Decides whether a worker has read enough of a queue to choose the runs that it should claim.
 
-A claim can stop reading once no unread run could be chosen. Runs are chosen in increasing order of a sort
-key, so one binary search shows where an unread run would come among the chosen runs. If the worker or one of
-the run's limits is full by that point, neither that run nor any similar run behind it can be chosen. The rest
-of this docstring proves that, using the terms defined in the docstrings of `planner` and `planner.ordering`.
+A worker reads only part of a long queue, but must choose the same runs as if it had read all of it. It can
+stop reading once no unread run could be chosen. For example, a worker with two free slots can stop after the
+first two runs of a plain queue. If a concurrency limit blocks one of them, it has to read further.
+
+Runs are chosen in sorted order, so a binary search shows when an unread run would get its turn. If the
+worker's slots or one of the run's limits would be used up by then, the run needn't be read.
+
+The rest of this docstring is the proof, for those who change the algorithm. Read the docstrings of `planner`
+and `planner.ordering` first, because they define its terms.
 
 Where unread rows are. A row's *buckets* are its limit key, its partition and its group. Reads can skip
 (*exclude*) a bucket. While the queue is read in order, an unread row lies after the read position (the

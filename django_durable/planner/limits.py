@@ -271,9 +271,11 @@ class Rate(NamedTuple):
 def schedule_starts(costs: Sequence[int], rate: Rate, expiries: Sequence[float], first: float) -> list[float]:
     """Return the earliest time at which each waiting step call may start under a rate limit.
 
-    * `costs`: how many units of the rate limit each call uses, in starting order. No cost may exceed the
-      limit.
-    * `expiries`: when the used units that these calls need become available again, in ascending order.
+    The limit allows `rate.limit` starts per period, and a start stops counting one period after it happens.
+
+    * `costs`: how many starts each call counts as (at most `rate.limit`), in the order of the calls.
+    * `expiries`: the times at which earlier starts stop counting, in ascending order. It includes only as
+      many as have to expire to make room for these calls.
     * `first`: the earliest time at which any call may start.
     """
     # For each start that the rate allows, the time at which it becomes available.

@@ -137,7 +137,10 @@ class Changes:
         return cls(verb, list(done), [each for each in ids if each not in done], from_step)
 
     def explain_refusal(self, workflow_id: str, using: str) -> Exception:
-        """Return the exception that says why one of the runs was refused."""
+        """Return an exception that explains why the command, such as a cancel, didn't change this run.
+
+        It is WorkflowNotFound if the run doesn't exist, and otherwise TransitionRefused.
+        """
         facts = refusals.read_facts([workflow_id], using, starts_over=self.verb in refusals.STARTING_OVER)
         if (run := next(facts, None)) is None:
             return WorkflowNotFound(workflow_id)

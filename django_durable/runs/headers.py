@@ -181,9 +181,11 @@ def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
 
 
 def replace_row_keys(run: Run | WorkflowStatus, call: Call) -> tuple[RowKey, ...]:
-    """Return the `about=` keys, such as "shop.order:7", that the run would have with the arguments `call`.
+    """Return the model rows that a run should be linked to if its arguments are replaced by `call`.
 
-    Keys taken from its old arguments are replaced by those from the new ones. Its other keys are kept.
+    A workflow's `about=` option links a run to rows in its arguments, as strings such as "shop.order:7". If
+    the argument changes from order 7 to order 8, the result has "shop.order:8" instead. Links that didn't
+    come from the arguments are kept. Nothing is saved.
     """
     keys = read_row_keys(run.headers)
     if not workflows.knows(run.name):

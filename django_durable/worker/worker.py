@@ -289,9 +289,10 @@ class WorkerThreads:
         self.maintenance_timer.wake()
 
     def _expect_timer(self, seconds: float = 0.0) -> None:
-        """Make the maintenance thread check for due delays and deadlines within `seconds`.
+        """Wake the maintenance thread within `seconds`, because a run's delay or timeout expires by then.
 
-        Also notify the other workers if this one is about to exit or does no maintenance.
+        If this worker is about to exit or has maintenance turned off, also notify the other workers, so that
+        one of them handles the run.
         """
         self.maintenance_timer.wake_by(time.monotonic() + seconds)
         if self._is_closing or self.slots.is_spent or not self.options.maintains:

@@ -191,10 +191,10 @@ def _was_stopped_with_worker(error: BaseException, stopping: threading.Event) ->
 
 
 def _list_causes(error: BaseException) -> list[BaseException]:
-    """List the error and the causes that `blame()` should inspect.
+    """Return `error` and the exceptions that led to it, to check whether an outage or a deploy caused it.
 
-    The search stops at Fail, Cancel and Snooze, which the code has raised on purpose. It also stops at a
-    recorded error, which was already classified when it happened.
+    The chain isn't followed beyond Fail, Cancel or Snooze, which user code raises on purpose. Nor is it
+    followed beyond an exception stored in a checkpoint, which was checked when it was first raised.
     """
     causes = walk_causes(error, lambda each: isinstance(each, exceptions.ControlFlow) or is_recorded(each))
     return [

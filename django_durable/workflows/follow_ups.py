@@ -146,9 +146,10 @@ def check_not_copied(context: WorkflowContext, recorded: StoredCheckpoint) -> No
 
 
 def undo_steps(run: Handle) -> None:
-    """Undo the steps of a run in reverse order.
+    """Call the `undo=` functions of the steps of `run`, starting with the latest step.
 
-    It is safe to read the `Undo` rows outside a step, because an undone run can't restart and change them.
+    This is a built-in workflow, which runs separately from `run`. It reads the list of functions (the `Undo`
+    rows) outside a step. Every replay still gets the same list, because `run` can no longer be restarted.
     """
     context = required(UNDO_WORKFLOW)
     # The id alone could belong to a new run, if the one that this run follows has been deleted.

@@ -315,7 +315,7 @@ class TestQueueWaitReason:
         assert reason.text.startswith(f"Concurrency limit reached for queue '{queue.name}' (1 of 1 running).")
         assert control.why_waiting(head.pk)[0].text in reason.text
 
-    def test_the_page_of_a_queue_locks_and_writes_nothing(self, admin_client):
+    def test_viewing_a_queues_admin_page_neither_locks_nor_writes_rows(self, admin_client):
         queue = QueueFactory.create(concurrency=5)
         LimitFactory(key="k", max_running=1)
         run_in(Status.ENQUEUED, queue=queue.name, limit_key="k")

@@ -51,7 +51,7 @@ def times(part: str, sent: CaptureQueriesContext) -> int:
 
 
 class TestKeys:
-    def test_full_limit_keys_are_found_whatever_characters_they_contain(self):
+    def test_exhausted_limit_keys_are_found_whatever_characters_they_contain(self):
         rows = [running(key, seq) for seq, key in enumerate(STRANGE)]
         keys = {name: {"max_running": 1} for key in STRANGE for name in (key, f"{key}!")}
         QueueWorld(rows, keys=keys).load()
@@ -88,7 +88,7 @@ class TestKeys:
         QueueWorld(keys={"a": {"max_running": 1}}).load()
         assert full_keys() == []
 
-    def test_the_query_for_full_limit_keys_caches_each_keys_oldest_active_run_and_counts_from_it(self):
+    def test_the_query_for_exhausted_limit_keys_counts_from_each_keys_cached_oldest_active_run(self):
         QueueWorld([running("a", 1), running("a", 2)], keys={"a": {"max_running": 2}}).load()
         first, second = WorkflowStatus.objects.order_by("claim_seq").values_list("claim_seq", flat=True)
         oldest = OldestInFlight()
@@ -114,7 +114,7 @@ class TestKeys:
         assert full_keys() == names[:20]
         assert [run.id for run in claimer_of(world).claim(HERE, 1).runs] == ["w41"] == world.expected()
 
-    def test_the_query_for_full_limit_keys_sends_cached_claim_numbers_for_a_bounded_number_of_keys(
+    def test_the_query_for_exhausted_limit_keys_sends_a_bounded_number_of_cached_claim_numbers(
         self, monkeypatch
     ):
         monkeypatch.setattr(usage, "MAX_LIMITS", 2)
@@ -127,7 +127,7 @@ class TestKeys:
         assert times("'a\x1fb'", sent) == 1
 
     @pytest.mark.parametrize("fair", [False, True])
-    def test_a_claim_finds_many_full_limit_keys_with_one_query_and_skips_their_runs(self, fair):
+    def test_a_claim_finds_many_exhausted_limit_keys_with_one_query_and_skips_their_runs(self, fair):
         names = [f"full{number:02}" for number in range(60)]
         rows = [running(key, 9000 + seq) for seq, key in enumerate(names)]
         rows += [Row(f"w{seq}", seq, key=names[seq % 60]) for seq in range(1, 3000)]

@@ -121,7 +121,7 @@ class TestDisplay:
         assert {row["key"]: row.get("pattern") for row in listed} == {"c:*": True, "c:9": None}
         assert "limited by c:*" in durable_limits("clear", "c:9")
 
-    def test_why_waiting_names_the_full_limit_key_whose_admin_url_redirects_to_the_pattern_limit(
+    def test_why_waiting_names_the_exhausted_limit_key_whose_admin_url_redirects_to_the_pattern_limit(
         self, queued, admin_client
     ):
         (reason,) = [reason for reason in control.why_waiting(queued.id) if reason.cause == "limit_full"]
@@ -134,7 +134,7 @@ class TestDisplay:
 @pytest.mark.parametrize("fair", [False, True])
 @pytest.mark.parametrize("pruned", [0, 3000])
 @pytest.mark.usefixtures("new_tables")
-def test_the_cost_of_a_claim_does_not_grow_with_the_backlog_behind_many_full_limit_keys(
+def test_the_cost_of_a_claim_does_not_grow_with_the_backlog_behind_many_exhausted_limit_keys(
     fair, pruned, execute
 ):
     keys = [f"c:{number}" for number in range(1000)]

@@ -108,7 +108,7 @@ class TestLimits:
         assert others == []
         assert not reason.needs_you
 
-    def test_a_full_limit_key_is_the_wait_reason_only_for_runs_with_that_key(self):
+    def test_an_exhausted_limit_key_is_the_wait_reason_only_for_runs_with_that_key(self):
         LimitFactory(key="acme", max_running=1)
         run_in(Status.PENDING, limit_key="acme")
         reason = control.why_waiting(queued(limit_key="acme").pk)[0]

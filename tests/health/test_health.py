@@ -312,7 +312,9 @@ def test_a_snoozed_step_is_not_reported_as_retrying(admin_client):
 
 
 @pytest.mark.parametrize("column", ["deadline", "expires_at"])
-def test_a_timeout_that_is_not_enforced_is_reported(reported, execute, column):
+def test_the_health_check_reports_a_run_that_is_still_unfinished_long_after_its_deadline(
+    reported, execute, column
+):
     job.using(delay=HOUR).enqueue()
     execute(f"{RUNS} {column} = now() - interval '5 minutes'")
     assert reported() == []  # It was enqueued just now.

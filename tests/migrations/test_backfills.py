@@ -141,7 +141,9 @@ def test_a_backfill_is_skipped_if_no_rows_match_its_condition(row, write_migrati
     assert not WorkflowStatus.objects.exists()
 
 
-def test_a_deleted_backfill_is_still_required_while_rows_match_its_condition(row, write_migrations):
+def test_migrate_fails_if_a_required_backfills_run_was_deleted_and_rows_are_still_unfilled(
+    row, write_migrations
+):
     write_migrations(require=REQUIRE.replace(")", ", condition=Q(amount=0))"))
     migrate("0002")
     retrieve(RUN).cancel()

@@ -60,7 +60,7 @@ def test_a_subclass_is_restored_with_its_attributes():
 @pytest.mark.parametrize(
     "make", [lambda e: e, lambda e: ValidationError([e]), lambda e: ValidationError({"f": e})]
 )
-def test_parameters_that_cannot_be_stored_are_filled_into_the_message(make):
+def test_a_stored_validation_error_keeps_its_message_if_its_params_are_not_serializable(make):
     error = make(ValidationError("%(file)s is too large", code=ValueError, params={"file": open}))
     back = again(error)
     assert back.messages == error.messages == [f"{open} is too large"]

@@ -73,7 +73,7 @@ class TestFinalPlan:
 
 
 class TestExclusions:
-    def test_a_full_limit_key_is_excluded_from_the_first_read(self):
+    def test_the_planner_skips_a_limit_key_with_no_capacity_left_from_its_first_query(self):
         assert Planner(FreeCapacity(1, keys={"a": 0, "b": 1})).exclusions == (["a"], [], [])
 
     def test_without_fairness_a_limit_key_that_the_plan_fills_is_excluded_from_later_reads(self):
@@ -275,7 +275,7 @@ class TestStoppedBy:
     def test_a_claim_stops_when_the_queue_has_no_capacity(self):
         assert self.stop(FreeCapacity(3, queue=1), rows_of("a", "b")) == {"queue": True}
 
-    def test_full_limit_keys_are_reported_in_the_order_of_their_waiting_rows(self):
+    def test_exhausted_limit_keys_are_reported_in_the_order_of_their_waiting_rows(self):
         capacity = FreeCapacity(9, keys={"a": 0, "b": 1, "c": 0, "d": 1})
         assert self.stop(capacity, rows_of("c", "b", "b", "a", "d")) == {"limit_keys": ("c", "b", "a")}
 
@@ -284,7 +284,7 @@ class TestStoppedBy:
         rows = [row(1), row(2), row(3, None, "a"), row(4, None, "a"), row(5, None, "b")]
         assert self.stop(capacity, rows) == {"partitions": (None, "a")}
 
-    def test_a_full_limit_key_is_reported_even_if_none_of_its_rows_were_read(self):
+    def test_an_exhausted_limit_key_is_reported_even_if_none_of_its_rows_were_read(self):
         planner = Planner(FreeCapacity(9, keys={"a": 0}))
         planner.directory({"k:a": (0, 1)}, complete=True)
         assert planner.stopped_by.limit_keys == ("a",)

@@ -69,7 +69,7 @@ def by_formula(rows: list[Candidate], capacity: FreeCapacity, busy: dict[str, in
 
 
 @pytest.mark.parametrize("fair", [False, True])
-def test_the_reference_implementation_matches_a_closed_formula_for_rows_without_partitions(fair):
+def test_the_reference_planner_and_an_independent_formula_choose_the_same_unpartitioned_runs(fair):
     for seed in range(500):
         rng = random.Random(seed)
         keys = [None, *"abcde"[: rng.randint(1, 5)]]

@@ -280,7 +280,7 @@ def test_a_run_that_waits_for_a_quick_reply_receives_it_without_suspending(bench
     assert control.handle("w").result_now == 2
 
 
-def test_a_run_that_gets_no_quick_reply_is_suspended_and_woken_by_a_later_one(bench):
+def test_recv_after_send_suspends_the_run_if_no_reply_has_come_and_resumes_when_one_does(bench):
     running("server")
     bench.start(lambda: send("server", 1) or recv())
     bench.write_until_ended("w")

@@ -86,7 +86,7 @@ def test_only_one_claim_at_a_time_checks_the_limits_of_a_queue(race, limits):
     assert WorkflowStatus.objects.filter(status=Status.PENDING).count() == 2
 
 
-def test_a_limit_key_is_counted_by_one_claim_at_a_time_over_all_queues(race):
+def test_concurrent_claims_on_two_queues_do_not_exceed_the_limit_of_a_shared_limit_key(race):
     LimitFactory(key="stripe", max_running=2)
     for name in ("a", "b"):
         QueueFactory(name=name)

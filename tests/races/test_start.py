@@ -158,7 +158,7 @@ def frozen():
     frozen.end()
 
 
-def test_start_registers_the_process_again_after_it_was_presumed_dead(frozen, caplog):
+def test_start_creates_a_new_executor_row_if_its_process_was_wrongly_declared_dead(frozen, caplog):
     @step
     def owner():
         return WorkflowStatus.objects.get(pk=workflow_id()).executor_id

@@ -182,7 +182,7 @@ def test_the_scheduler_recomputes_the_next_run_time_after_a_queryset_update_of_t
     assert f"{Schedule.objects.get().next_at:%m-%d %H:%M}" == "12-31 15:00"
 
 
-def test_a_schedule_that_cannot_run_is_skipped_until_it_is_edited_and_stops_no_other(report, caplog):
+def test_the_scheduler_skips_an_invalid_schedule_until_it_is_fixed_and_still_runs_the_others(report, caplog):
     [*_, hour] = hours(ago(hours=0))
     for name in ("bad", "good"):
         schedules.set(name, report, cron=HOURLY)

@@ -121,7 +121,7 @@ def test_assert_survives_fails_for_a_nondeterministic_workflow_even_if_the_check
     assert told in failure(declare(body).enqueue)
 
 
-def test_assert_survives_fails_if_a_crash_makes_the_run_fail_even_if_the_check_passes():
+def test_assert_survives_fails_if_a_step_raises_when_it_is_repeated_after_a_simulated_crash():
     @step(name="pay")
     def pay():
         if not Ledger.objects.get_or_create(step="paid")[1]:
@@ -249,7 +249,7 @@ def count_in_process():
 
 
 @eager(raise_errors=True)
-def test_assert_survives_runs_commit_callbacks_and_isolated_steps_on_test_data_in_eager_mode():
+def test_assert_survives_runs_on_commit_callbacks_and_lets_isolated_steps_see_the_tests_rows():
     flow = declare(lambda: book("a", count_in_process()))
 
     def start():

@@ -59,7 +59,9 @@ def test_a_receiver_is_called_for_each_outcome_inside_its_transaction(desk, list
     assert {held for _, held in desk.told} == {True}
 
 
-def test_a_receiver_that_raises_blocks_only_the_outcome_it_was_called_for(desk, listen, caplog):
+def test_a_signal_receiver_error_delays_saving_that_runs_result_but_not_the_rest_of_the_batch(
+    desk, listen, caplog
+):
     runs = claimed(5)
     refused: str | None = runs[2].id
 

@@ -120,7 +120,9 @@ def record_call(context: WorkflowContext, name: str, write: Callable[[int], Any]
 def recording_errors(
     context: WorkflowContext, number: int, name: str, act: Callable[[], Any], to_write: ToWrite = _unchanged
 ) -> Any:
-    """Call `act` and return its value. If it raises, record the error as step `number` and return `Raised`.
+    """Call `act` and return its value.
+
+    If it raises, record the exception as step `number`, and return a `Raised` tuple holding the exception.
 
     The step may turn out to be recorded already, if the connection was lost just after an earlier commit. In
     that case, return the recorded result.
@@ -152,7 +154,7 @@ def build_checkpoint(
 def record_result(context: WorkflowContext, number: int, name: str, result: Any) -> Any:
     """Record and return the result of a call that has no side effect.
 
-    `result` is the call's value, or its error wrapped in `Raised`.
+    `result` is the call's value, or a `Raised` tuple holding its exception.
     """
     if not isinstance(result, Raised):
         context.record(build_checkpoint(context, number, name, result))
@@ -200,7 +202,11 @@ def build_unrecorded_change(context: WorkflowContext, statement: str, params: Ma
 
 
 def build_poll(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
-    """Build a read-only statement that checks whether the run's wait is over."""
+    """Build a query that looks for what a workflow is waiting for, such as an event or a child's result.
+
+    `statement` is the name of the SQL query. Although it only reads, it is returned as a `Change`, so that
+    `context.commit()` can send it with the worker's next batch of writes.
+    """
     return Change(context.fence, statement, params, Evidence.NONE, is_poll=True)
 
 

@@ -84,7 +84,10 @@ class RunResult(NamedTuple):
         return self.has_ended and (not self.size or self.output is not None or self.error is not None)
 
     def outcome(self) -> Any:
-        """Return the run's value, or its error as `Raised`, for a caller outside of workflows."""
+        """Return the run's result for a caller outside of workflows.
+
+        If the run didn't succeed, return a `Raised` tuple holding the exception for the caller to raise.
+        """
         error = self.failure(exceptions.WorkflowCancelled)
         if error is not None:
             show_traceback(error, f"run {self.id}")
@@ -318,7 +321,10 @@ def await_result(
 def _await_run(
     context: WorkflowContext, workflow_id: str, seconds: float | None, until: float | None
 ) -> Operation:
-    """Wait for the run to end, and return its result. Return `Raised` if the wait fails or times out."""
+    """Wait for the run to end, and return its result.
+
+    If the wait fails or times out, return a `Raised` tuple holding the exception.
+    """
     wait = Wait(runs=(workflow_id,))
     awaited = context.awaited
     patience = Patience(context)
@@ -435,7 +441,7 @@ def result_checkpoint(
 
 
 def record_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -> list[Any]:
-    """Write the checkpoints, and return each one's decoded value, or its error as `Raised`."""
+    """Write the checkpoints. For each, return its value, or a `Raised` tuple holding its exception."""
     _record_in_batches(context, checkpoints)
     return list(map(decoded, checkpoints))
 

@@ -402,10 +402,11 @@ class Numbering:
         return numbers if self._order is None else tuple(self._order[number] for number in numbers)
 
     def taken_from(self, ordinal: int) -> list[int]:
-        """Return the step numbers of the nth durable call and all later ones, for n = `ordinal`.
+        """Return the step numbers of the workflow's durable calls, skipping the first `ordinal - 1` calls.
 
-        Calls count from 1; see `ordinals()`. A retry uses the result to delete the checkpoints of calls that
-        were made after a failure.
+        For example, if steps were called in the order 1, 3, 2, then `taken_from(2)` returns [3, 2]. A retry
+        uses this to delete the checkpoints of calls made after a failure. The list is empty if the order of
+        calls isn't being tracked.
         """
         return list(self._order or ())[ordinal - 1 :]
 

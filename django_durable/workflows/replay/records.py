@@ -3,7 +3,7 @@
 In general, a durable call is a generator (`Operation`) that yields what it is waiting for: `Pause` (a short
 delay), `Wait` (the run may be suspended), `AwaitAttempt` (an attempt of an async step) or `Commit` (a
 checkpoint of an async workflow). After each yield, it must check again whether the wait is over. It returns
-the call's value, or `Raised`.
+the call's value, or a `Raised` tuple holding the call's exception.
 """
 
 from __future__ import annotations
@@ -88,7 +88,7 @@ class Raised(NamedTuple):
 def converted(operation: Operation, becomes: Callable[[Any], Any]) -> Operation:
     """Run a durable call's generator, and return its value as converted by the function `becomes`.
 
-    An error (`Raised`) is returned unchanged.
+    If the operation fails, the `Raised` tuple holding its exception is returned unchanged.
     """
     value = yield from operation
     return value if isinstance(value, Raised) else becomes(value)
@@ -112,15 +112,16 @@ class EndOfHistory(ControlFlow):
 
 
 def replayed(recorded: StoredCheckpoint) -> Any:
-    """Return a checkpoint's value, or its error as `Raised`.
+    """Return the result that a checkpoint recorded, so that a replay needn't repeat the call.
 
-    A large result is first loaded from the database.
+    If the call failed, return a `Raised` tuple holding the exception. A result that was too large to load
+    with the run's history is fetched from the database now.
     """
     return decoded(recorded if recorded.later is None else recorded.later())
 
 
 def decoded(recorded: Checkpoint | StoredCheckpoint) -> Any:
-    """Deserialize a checkpoint, and return its value, or its error wrapped in `Raised`."""
+    """Deserialize a checkpoint. Return its value, or a `Raised` tuple holding the recorded exception."""
     if recorded.error is not None:
         return Raised(serializer.decode_error(recorded.error, in_body=True), (recorded.step,))
     return None if recorded.output is None else serializer.decode(recorded.output, recorded.serialization)
@@ -135,7 +136,7 @@ def as_replayed(value: Any, output: str, tag: str) -> Any:
 
 
 def raised(error: BaseException, record: str, number: int) -> Raised:
-    """Wrap the error of step `number` in `Raised`, in the same form that a replay will see.
+    """Return a `Raised` tuple holding the exception of step `number`, as a replay would load it.
 
     `record` is the serialized error, as stored in the checkpoint.
     """

@@ -447,13 +447,14 @@ class WorkflowContext:
         return NonBlocking(operation) if is_replay else operation
 
     def record(self, *writes: Checkpoint | Children, waits: bool = True, is_last: bool = False) -> Receipt:
-        """Submit checkpoints or new child runs to be written, and return a `Receipt` that tracks the commit.
+        """Hand checkpoints or new child runs to the writer, which saves them to the database.
 
-        A sync workflow continues at once, and its next durable call waits for the commit. An async workflow
-        waits here, unless the caller passes `waits=False` and awaits the receipt itself. A failed write stops
-        the workflow function.
+        Return a `Receipt`, with which the caller can wait for the commit. In a sync workflow, this method
+        doesn't wait; the workflow's next durable call does. In an async workflow, it waits unless `waits` is
+        false. If the write fails, the workflow function is stopped.
 
-        Pass `is_last=True` if the run's outcome is the only write to follow, so that both can share a commit.
+        Pass `is_last=True` if the run is about to finish, so that these writes and the run's result can be
+        saved in one transaction.
         """
         receipts = [Receipt(write, is_last=is_last) for write in writes]
         receipt = receipts[-1]

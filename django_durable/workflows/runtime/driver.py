@@ -288,7 +288,7 @@ async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call:
 
 
 async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel: Callable[[], None]) -> Any:
-    """Run a durable call from async code. Return its value, or its error wrapped in `Raised`.
+    """Run a durable call from async code. Return its value, or a `Raised` tuple holding its exception.
 
     The parts of the call that may block run on a thread.
     """

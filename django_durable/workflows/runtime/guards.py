@@ -1,12 +1,15 @@
-"""Detects things that a workflow function does that would go wrong in a replay.
+"""Warns about mistakes in a workflow function that make it unsafe or slow to replay.
 
-These are durable calls from other threads, queries outside steps, asyncio timers in a run that is suspended,
-calls that are never awaited, arguments that change, and histories that grow without end.
+* Making a durable call, such as calling a step, from another thread.
+* Querying the database outside a step.
+* Relying on an asyncio timer, which is lost when the run is suspended.
+* Never awaiting an async durable call.
+* Passing different arguments to a call during a replay.
+* Recording a very long history instead of calling `continue_as_new()`.
 
-A thread that was given the workflow function's context variables gets an error when it takes a step number.
-Any other thread looks like code outside a run, because Python doesn't record who started it. The only
-evidence is that a workflow function is waiting for a thread at the moment of the call. That is not proof, so
-it only causes a warning.
+A durable call raises an error in a thread that has a copy of the workflow function's context variables. Other
+threads can't be traced to a workflow, because Python doesn't record who started a thread. A call from one of
+them only logs a warning, and only if a workflow function is waiting for a thread at that moment.
 """
 
 from __future__ import annotations

@@ -56,7 +56,9 @@ class StepCall:
         return time.monotonic() - self._started
 
     def run(self, first: ValueOrError | None = None) -> Operation:
-        """Call the step until it succeeds or has no retries left. Return its value, or its error as `Raised`.
+        """Call the step until it succeeds or has no retries left.
+
+        Return the step's value or, if it failed, a `Raised` tuple holding the exception.
 
         `first` is the (value, error) of an attempt that the caller has already made.
         """
@@ -195,7 +197,7 @@ class StepCall:
         yield Pause(seconds)
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
-        """Return the call's final result: `value` if it succeeded, or else `error` wrapped in `Raised`."""
+        """Return `value` if the step succeeded, or else a `Raised` tuple holding `error` to raise later."""
         return value if error is None else Raised(error)
 
     def report_failure(self, error: BaseException, delay: float | None) -> None:

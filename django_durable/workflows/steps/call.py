@@ -124,7 +124,9 @@ class RecordedStepCall(StepCall):
         self.number = number
 
     def execute(self, first: ValueOrError | None = None) -> Operation:
-        """Call the step with retries, record its result, and return its value or its error as `Raised`.
+        """Call the step, retrying it if it fails, and record its result.
+
+        Return the step's value or, if it failed, a `Raised` tuple holding the exception.
 
         Failed attempts from before a suspension or a crash count toward `max_attempts`. If the caller has
         already made the first attempt, it passes that attempt's (value, error) as `first`.
@@ -143,7 +145,9 @@ class RecordedStepCall(StepCall):
         return result
 
     async def execute_on_loop(self, on_cancel: Callable[[], None]) -> Any:
-        """Run and record an async step of an async workflow. Return its value, or its error as `Raised`.
+        """Run an async step of an async workflow, and record its result.
+
+        Return the step's value or, if it failed, a `Raised` tuple holding the exception.
 
         The work moves to a thread only if it may block, as recording a failure does.
         """
@@ -327,9 +331,10 @@ class RecordedStepCall(StepCall):
         return f"the next attempt of step {self.step.name}"
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
-        """Record the step's final value or error. Return the value, or the error as `Raised`.
+        """Write the step's checkpoint after its last attempt, and return the result for the workflow.
 
-        Either is rebuilt from its serialized form, so that the workflow sees what a replay would.
+        The result is the step's return value, or a `Raised` tuple holding the exception to raise. Both are
+        returned as a replay would load them from the checkpoint.
         """
         context = self.context
         context.check_result_wanted(self.number)

@@ -100,7 +100,9 @@ def test_a_retry_can_start_a_different_child_workflow_at_the_same_step_as_the_fa
 
 
 @by_order
-def test_a_retry_starts_a_new_child_of_the_same_workflow_with_the_new_arguments(drain, told, tell, by_order):
+def test_a_retried_parent_starts_a_new_child_instead_of_reusing_the_one_from_its_except_block(
+    drain, told, tell, by_order
+):
     @workflow(name="order")
     def order():
         try:

@@ -272,7 +272,7 @@ def test_argument_hashes_are_not_stored_or_compared_without_a_secret_key(finish)
     assert not finish(run, lambda: mail(2))
 
 
-def test_step_calls_with_equal_arguments_store_different_argument_hashes():
+def test_argument_hashes_differ_between_runs_and_steps_even_if_the_arguments_are_equal():
     for _ in range(2):
         begin(lambda: [mail(1), mail(1)])
     assert len({record.digest[-8:] for record in StepOutput.objects.filter(name=mail.name)}) == 4

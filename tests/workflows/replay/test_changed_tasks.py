@@ -213,7 +213,7 @@ async def await_program():
 
 
 @pytest.mark.parametrize("pause", [await_timeout, await_program])
-def test_a_replay_succeeds_if_an_asyncio_task_awaits_a_timer_or_io_before_its_recorded_call(drain, pause):
+def test_a_replay_waits_for_an_asyncio_task_that_is_slow_to_reach_its_recorded_step(drain, pause):
     recorded = asyncio.Event()
 
     @step

@@ -49,5 +49,5 @@ def test_a_result_that_arrives_alone_is_delivered_at_once():
     assert asyncio.run(alone_each_time()) == [[0], [], [0]]
 
 
-def test_results_are_delivered_immediately_in_a_workflow_without_asyncio_tasks():
+def test_a_workflow_without_asyncio_tasks_gets_step_results_without_yielding_to_the_event_loop():
     assert asyncio.run(turns_of(ResultOrder({}, Numbering("plain")), 3)) == [0, 0, 0]

@@ -151,7 +151,7 @@ def test_executing_a_run_patches_nothing_in_the_standard_library():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_call_in_the_default_executor_of_an_async_workflow_is_refused():
+def test_calling_a_step_with_run_in_executor_in_an_async_workflow_raises_await_needed():
     @workflow(name="threads.executor")
     async def body():
         await asyncio.get_running_loop().run_in_executor(None, double, 1)

@@ -350,7 +350,7 @@ def test_a_rate_limited_step_outside_a_workflow_blocks_until_it_may_start():
         call()
 
 
-def test_a_rate_limited_step_is_explained_by_why_waiting_and_requires_an_upgraded_worker(
+def test_a_run_waiting_for_a_steps_rate_limit_shows_why_and_is_marked_for_newer_workers_only(
     charge, admin_client
 ):
     Limit.objects.set("stripe", max_starts=1, per=HOUR)

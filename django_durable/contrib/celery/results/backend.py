@@ -125,7 +125,10 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         _commit_at_once(lambda: get_rows(Result).filter(key=key).delete())
 
     def exception_safe_to_retry(self, exc: Exception) -> bool:
-        """Return whether the error is transient and outside a transaction, and if so discard the connection.
+        """Tell Celery whether to try reading or storing a result again after it failed with `exc`.
+
+        Return True for a temporary database error, unless the caller is inside `atomic()`. Before returning
+        True, discard the database connection, so that the next attempt opens a new one.
 
         Celery calls this if `result_backend_always_retry` is set.
         """
@@ -171,13 +174,13 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         return wait.iterate(_read_on_thread(results) if is_hidden else results)
 
     def _prepare_wait(self, task_ids: Iterable[str], timeout: float | None) -> bool:
-        """Raise TimeoutInTransaction if waiting for these tasks inside the caller's transaction could hang.
+        """Return whether a second database connection is needed to wait for these tasks' results.
 
-        That is the case if a task is unfinished, and either there is no timeout or this transaction enqueued
-        it.
+        It is needed if a task is unfinished and the caller is in a transaction that can't see later commits,
+        as under REPEATABLE READ.
 
-        Otherwise, return whether the results must be polled on another connection, because the transaction's
-        isolation level hides new commits.
+        Raise TimeoutInTransaction if the caller is in a transaction and would wait for an unfinished task
+        without a timeout, or for a task that can't start until that transaction commits.
         """
         if not has_atomic_block():
             return False
