@@ -20,7 +20,7 @@ from tests.stack.processes import Process, free_port
 
 PASSWORD = "only for this test"
 # Replaces the pause in which the reader kills the worker, so that the test does not depend on timing.
-SLEEP_UNTIL_KILLED = 'while not __import__("os").path.exists("killed"): time.sleep(0.05)'
+SLEEP_UNTIL_KILLED = 'while not __import__("os").path.exists("killed"): print("Pausing"); time.sleep(0.05)'
 EXISTING_SETTINGS = """# mysite/settings.py (add at the end)
 DATABASES = {"default": {"ENGINE": "django.db.backends.postgresql"}}
 INSTALLED_APPS += ["shop"]
@@ -71,6 +71,7 @@ class Reader:
         if command in NOT_RUN:
             return
         if command == "kill -9 $!":
+            self.processes[-1].says("Pausing")  # Only now is the previous step certain to be recorded.
             self.processes[-1].send(signal.SIGKILL)
             (self.folder / "killed").touch()
             return
