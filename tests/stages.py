@@ -101,7 +101,7 @@ SLOW = (
     "diagnostics/test_waiting_oracle.py",
     "fuzz/",
     "inspection/test_dry_run.py",
-    "migrations/test_schema.py::test_runs_work_with_sequence",
+    "migrations/test_schema.py::test_runs_work_with_very",
     "payloads/test_serializer.py::test_args_and_kwargs_round",
     "payloads/test_serializer.py::test_every_storable_value_is",
     "payloads/test_serializer.py::test_plain_values_are_serialized",

@@ -58,7 +58,7 @@ def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_a_bulk_action_is_left_to_upgraded_workers_if_its_search_term_contains_an_equals_sign(admin_client):
+def test_a_bulk_action_requires_an_upgraded_worker_if_its_search_term_contains_an_equals_sign(admin_client):
     ExecutorFactory(format=5)
     failed(3, raised=ConnectionError("status=502"))
     assert not ask(admin_client, "retry", q="502").context["lacks_worker"]
@@ -148,7 +148,7 @@ def test_a_bulk_retry_or_cancel_is_listed_in_the_activity_log_of_an_affected_run
     assert (cancel.by, cancel.text, cancel.reason) == ("admin", "Cancelled", "wrong address")
 
 
-def test_the_button_above_a_list_starts_all_delayed_runs(admin_client):
+def test_the_start_now_button_starts_all_delayed_runs_in_the_list(admin_client):
     runs = [run_in(Status.DELAYED) for _ in range(2)]
     buttons = dict(admin_client.get(LIST, {"status": "DELAYED"}).context["durable_commands"])
     admin_client.post(admin_client.get(buttons["Start now"]).context["address"])
@@ -173,12 +173,12 @@ class TestSearchTypeIsPreserved:
         admin_client.post(address)
         assert statuses(pk="other") == [Status.ENQUEUED]
 
-    def test_a_bulk_button_passes_the_search_type_to_the_confirmation_page(self, admin_client):
+    def test_a_bulk_button_tells_the_confirmation_page_which_field_was_searched(self, admin_client):
         buttons = dict(admin_client.get(LIST, {"q": "customer-7"}).context["durable_commands"])
         control.cancel("shown")
         assert admin_client.get(buttons["Cancel"]).context["words"] == "deduplication id 'customer-7'"
 
-    def test_select_all_passes_the_search_type_to_the_confirmation_page(self, admin_client):
+    def test_select_all_tells_the_confirmation_page_which_field_was_searched(self, admin_client):
         address = f"{LIST}?q=customer-7"
         hidden = re.findall(r'type="hidden" name="(\w+)" value="(.*?)"', admin_client.get(address).text)
         control.cancel("shown")
@@ -187,7 +187,7 @@ class TestSearchTypeIsPreserved:
         assert question.context["words"] == "deduplication id 'customer-7'"
 
     @pytest.mark.usefixtures("_few_at_once")
-    def test_every_batch_of_a_bulk_action_uses_the_same_search_type(self, admin_client, drain):
+    def test_every_batch_of_a_bulk_action_searches_the_same_field(self, admin_client, drain):
         for queue in "abc":
             QueueFactory(name=queue, paused_at=Now())
             queued(queue=queue, deduplication_id="customer-7")
@@ -268,7 +268,7 @@ def test_a_bulk_action_retries_after_a_deadlock_and_changes_all_its_runs(admin_c
 
 
 @pytest.mark.parametrize("term", ["a\0b", " ", "id:", "prefix:", "attribute:"])
-def test_an_empty_or_unstorable_search_changes_no_run(admin_client, term):
+def test_a_bulk_action_with_an_empty_or_invalid_search_term_changes_no_run(admin_client, term):
     queued()
     admin_client.post(ask(admin_client, "cancel", q=term).context["address"])
     assert statuses() == [Status.ENQUEUED]

@@ -33,7 +33,7 @@ def test_the_pages_of_a_run_its_undo_and_its_failure_handler_link_to_each_other(
         assert page(run) in admin_client.get(page(follow_up)).text
 
 
-def test_the_admin_warns_that_cancelling_starts_an_undo_and_explains_a_refused_fork(admin_client, shop):  # noqa: F811
+def test_the_admin_warns_that_cancelling_undoes_steps_and_then_refuses_to_fork_the_run(admin_client, shop):  # noqa: F811
     run = shop.buy.enqueue(7, "wait")
     drain()
     assert "cannot resume" in admin_client.get(command(run, "cancel")).text

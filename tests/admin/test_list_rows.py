@@ -22,7 +22,7 @@ def read_rows(client, **filters):
     return {run.name: run for run in client.get(LIST, filters).context["cl"].result_list}
 
 
-def test_a_child_run_links_to_its_parent_and_related_rows_and_can_be_filtered_out(admin_client, admin_user):
+def test_a_child_run_is_listed_with_its_links_unless_only_top_level_runs_are_shown(admin_client, admin_user):
     child = workflow(name="child", priority=3)(lambda: None)
     rows = [admin_user, f"acme/auth.user:{admin_user.pk}"]
     parent = workflow(name="parent")(lambda: child()).using(about=rows).enqueue()

@@ -71,7 +71,7 @@ def test_each_queue_count_links_to_exactly_the_runs_that_it_counts(admin_client,
     assert queue.is_full
 
 
-def test_a_queues_oldest_waiting_run_is_shown_even_if_a_newer_run_has_a_higher_priority(admin_client):
+def test_the_oldest_queued_run_is_shown_even_if_a_newer_run_has_a_higher_priority(admin_client):
     QueueFactory(name="mail")
     old = altered(run_in(Status.ENQUEUED, queue="mail"), updated_at=Now() - timedelta(hours=5))
     run_in(Status.ENQUEUED, queue="mail", priority=9)
@@ -220,7 +220,7 @@ def test_each_status_tab_of_a_filtered_list_shows_the_number_of_runs_that_it_lin
     assert {tab.label: count_listed(admin_client, address + tab.url) for tab in tabs} == counts
 
 
-def test_failures_are_grouped_by_the_last_error_of_a_step_whichever_release_stored_them(admin_client):
+def test_failures_stored_by_old_and_new_releases_are_grouped_by_their_underlying_error(admin_client):
     runs = [
         failed(StepRetriesExhausted("call", [KeyError(), ConnectionError("no answer")])) for _ in range(3)
     ]

@@ -88,7 +88,7 @@ def test_the_run_list_needs_only_one_search_query_to_find_and_count_its_runs(
 
 
 @pytest.mark.usefixtures("new_tables")
-def test_the_retrying_filter_and_overview_queries_do_not_scan_the_whole_run_table(admin_client):
+def test_neither_the_overview_nor_the_list_of_retrying_runs_scans_the_whole_table(admin_client):
     WorkflowFactory(status=Status.DELAYED, attempt=1)
     with connection.cursor() as cursor:
         cursor.execute(MANY_SUCCEEDED)
@@ -187,7 +187,7 @@ class TestFilterWithFewMatches:
         return WorkflowFactory(created_at=Now() - timedelta(days=days), **columns)
 
     @pytest.mark.parametrize("column", ["queue", "name"])
-    def test_a_filter_with_few_matches_shows_unfinished_and_recent_runs_only(self, admin_client, column):
+    def test_a_filter_omits_old_finished_runs_and_offers_to_look_further_back(self, admin_client, column):
         for number, status in enumerate(FEW[:4]):
             self.old(90, id=f"waits-{number}", status=status, **{column: "rare"})
         self.old(90, id="hidden", **{column: "rare"})

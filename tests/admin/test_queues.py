@@ -334,7 +334,7 @@ class TestRunsLeftWithoutAWorker:
     def waiting(self, queue, version):
         run_in(Status.WAITING, queue=queue.name, app_version=version)
 
-    def test_runs_of_a_version_that_no_live_worker_of_the_queue_has_are_reported(self, admin_client):
+    def test_runs_are_reported_if_their_queue_has_no_live_worker_with_their_app_version(self, admin_client):
         queue = QueueFactory.create(concurrency=2)
         for version in ("1", "1", "2", "3", None):
             self.waiting(queue, version)

@@ -310,7 +310,7 @@ class TestRetries:
         assert (row.attempts, row.failure) == (3, None)
         assert [(number, error.type) for number, error in row.errors] == [(2, "KeyError"), (1, "ValueError")]
 
-    def test_retry_now_ends_the_back_off_of_a_whole_run(self, admin_client):
+    def test_the_retry_now_button_skips_the_backoff_between_attempts_of_a_workflow(self, admin_client):
         @workflow(name="shop.pay", max_attempts=3, backoff=lambda attempt, error: 1800)
         def pay():
             raise ConnectionError("no answer")
@@ -371,7 +371,7 @@ class TestEventsStreamsAndMessages:
         drain()
         assert shown(admin_client, run)["unread"] == []
 
-    def test_arguments_ignored_because_an_enqueue_reused_the_run_id_are_shown_once(self, admin_client):
+    def test_the_page_shows_the_ignored_arguments_of_a_duplicate_enqueue_once(self, admin_client):
         for number in (1, 2, 2, 1):
             run = echo.using(id="order-1").enqueue(number)
         (dropped,) = shown(admin_client, run)["unread"]
@@ -456,7 +456,7 @@ class TestSteps:
         assert (found["steps"].rows[-1].title, found["steps"].is_shortened) == ("Running", False)
         assert times(admin_client, run) == {"Working": 22, "Total so far": 22}
 
-    def test_the_step_reported_by_the_last_heartbeat_is_shown_as_in_progress(self, admin_client):
+    def test_the_page_shows_the_step_that_the_worker_is_currently_executing(self, admin_client):
         worker = ExecutorFactory()
         run = run_in(Status.WAITING, does=lambda: call_step("load"))
         control.resume(control.cancel(run.pk))

@@ -62,7 +62,7 @@ class TestRunList:
             assert f">{label}</span>" in html
 
     @pytest.mark.parametrize(("last_event", "crashes"), [("park", 3), ("recover", 2)])
-    def test_quarantining_a_run_does_not_add_to_its_displayed_crash_count(
+    def test_a_quarantined_run_shows_how_many_times_it_lost_its_worker(
         self, admin_client, last_event, crashes
     ):
         run = run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
@@ -320,7 +320,7 @@ def test_events_streams_and_approvals_are_escaped(admin_client):
         refuse_markup(admin_client.get(url))
 
 
-def test_names_of_other_objects_are_escaped_on_every_page(admin_client):
+def test_names_of_workers_queues_limits_and_schedules_are_escaped_on_every_page(admin_client):
     ExecutorFactory(hostname=EVIL, app_version=EVIL, queues=[EVIL])
     QueueFactory(name=EVIL)
     LimitFactory(key=EVIL)

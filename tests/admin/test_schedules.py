@@ -95,7 +95,7 @@ def test_the_actions_pause_resume_and_run_a_schedule(admin_client):
     assert [row.pk for row in listed.context["cl"].result_list] == [run.pk]
 
 
-def test_the_buttons_on_its_page_pause_and_run_a_schedule_and_the_list_shows_the_outcome(admin_client):
+def test_a_schedule_can_be_paused_and_triggered_from_its_page(admin_client):
     admin_client.post(f"{LIST}add/", FORM)
     for _label, address in admin_client.get(f"{LIST}nightly/change/").context["durable"]["buttons"]:
         assert admin_client.get(address).status_code == 405

@@ -50,7 +50,7 @@ def amounts():
 
 
 @pytest.mark.parametrize("size", [1, 3, 4, 7, 100])
-def test_enqueue_selection_stores_which_rows_match_and_deletes_that_list_when_the_run_succeeds(change, size):
+def test_enqueue_selection_keeps_a_snapshot_of_the_selection_until_the_run_succeeds(change, size):
     run = enqueue_selection(change, CHOSEN, size=size)
     Ledger.objects.update(step=F("run_id"))
     Ledger.objects.filter(pk=Ledger.objects.latest("pk").pk).update(step="chosen")
@@ -72,7 +72,7 @@ def test_a_fork_can_process_the_selected_rows_after_the_failed_original_run_is_d
     assert (copy.result(timeout=0), amounts(), StreamEntry.objects.count()) == (8, ONCE, 0)
 
 
-def test_a_fork_fails_if_the_original_run_already_consumed_its_row_selection(change):
+def test_a_fork_fails_if_the_original_run_has_already_processed_all_selected_rows(change):
     run = enqueue_selection(change, CHOSEN)
     drain()
     copy = run.fork()
@@ -135,7 +135,7 @@ def remove(change):
     return remove
 
 
-def test_each_batch_keeps_the_selected_querysets_class_but_does_not_reapply_its_filters(remove):
+def test_batches_use_the_original_queryset_class_without_reapplying_the_filters(remove):
     run = enqueue_selection(remove, MarkingQuerySet(Ledger).filter(step="chosen"))
     assert run.record.headers["min_format"] == 4
     Ledger.objects.update(step="")
@@ -154,7 +154,7 @@ def test_a_selection_stored_without_a_queryset_class_uses_the_default_manager(re
     assert amounts() == ONCE
 
 
-def test_a_run_is_delayed_until_the_queryset_class_of_its_selection_can_be_imported(remove, monkeypatch):
+def test_a_run_is_delayed_until_its_custom_queryset_class_can_be_imported(remove, monkeypatch):
     run = enqueue_selection(remove, MarkingQuerySet(Ledger).filter(step="chosen"))
     with monkeypatch.context() as deploy:
         deploy.delitem(globals(), "MarkingQuerySet")
@@ -165,7 +165,9 @@ def test_a_run_is_delayed_until_the_queryset_class_of_its_selection_can_be_impor
     assert amounts() == ONCE
 
 
-def test_enqueue_selection_rejects_a_local_queryset_class_unless_a_model_manager_uses_it(remove, monkeypatch):
+def test_enqueue_selection_requires_a_queryset_class_to_be_importable_or_used_by_a_manager(
+    remove, monkeypatch
+):
     class Local(MarkingQuerySet):
         pass
 

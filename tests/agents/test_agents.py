@@ -304,9 +304,7 @@ def test_token_usage_that_two_agent_runs_share_is_counted_once(support, monkeypa
 
 
 @pytest.mark.parametrize("limit", [None, 2500])
-def test_token_usage_of_agents_inside_concurrent_tools_survives_replays_and_counts_toward_limits(
-    support, limit
-):
+def test_token_usage_of_nested_agents_survives_a_replay_and_counts_toward_usage_limits(support, limit):
     async def find(messages, info):
         await asyncio.sleep(0)
         return ModelResponse(parts=[TextPart("found")], usage=RequestUsage(input_tokens=1000))

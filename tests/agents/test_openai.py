@@ -75,7 +75,7 @@ def provider(monkeypatch):
     return provider
 
 
-def test_a_request_waits_as_long_as_the_provider_asks_and_records_its_cost(provider):
+def test_a_request_honors_the_retry_after_header_and_records_its_cost(provider):
     busy = httpx2.Response(429, headers={"retry-after": "60"}, json={"error": {"message": "too many"}})
     run = provider.asked(busy, answer("Hello"))
     drain()

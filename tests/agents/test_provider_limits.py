@@ -107,7 +107,7 @@ def test_concurrent_requests_to_an_unlimited_provider_check_the_limit_only_once(
     assert (run.result(), waits) == (None, [0])
 
 
-def test_a_full_concurrency_limit_on_the_providers_key_does_not_delay_a_model_request(greeting):
+def test_model_requests_ignore_a_concurrency_limit_on_their_provider(greeting):
     Limit.objects.set("function", max_running=1)
     run = greeting.using(limit_key="function").enqueue()
     drain()

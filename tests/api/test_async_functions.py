@@ -41,7 +41,7 @@ def other():
     return other
 
 
-def test_an_async_workflow_enqueues_a_workflow_by_its_name_once(drain, other):
+def test_aenqueue_by_name_does_not_enqueue_a_second_child_on_replay(drain, other):
     @workflow(name="parent")
     async def parent():
         child = await aenqueue_by_name("other", 3)
@@ -58,7 +58,7 @@ def test_an_async_workflow_enqueues_a_workflow_by_its_name_once(drain, other):
     assert names_of(run)[0] == "durable.enqueue"
 
 
-def test_aretrieve_is_replayed_from_history_after_the_run_is_deleted(drain):
+def test_aretrieve_can_be_replayed_after_the_retrieved_run_is_deleted(drain):
     target = WorkflowFactory.create(status=Status.SUCCESS).id
 
     @workflow(name="looks")

@@ -61,7 +61,7 @@ def test_the_next_canvas_task_is_sent_once_even_if_the_previous_task_crashes(nam
     assert calls == expected
 
 
-def test_a_chord_gets_results_in_order_even_if_they_are_ignored():
+def test_a_chord_callback_gets_all_results_in_order_even_if_a_member_sets_ignore_result():
     header = [add.s(1, 0).set(priority=1), add.s(2, 0).set(priority=9, ignore_result=True)]
     result = chord(header, total.s()).delay()
     drain()

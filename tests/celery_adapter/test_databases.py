@@ -26,7 +26,7 @@ def test_a_chord_can_span_databases():
     assert (result.get(), WorkflowStatus.objects.using("second").count()) == (6, 2)
 
 
-def test_a_task_is_counted_and_revoked_in_the_database_of_its_queue(app):
+def test_queue_declare_and_revoke_find_a_task_in_a_second_database(app):
     result = echo.apply_async([1], queue="bulk")
     with app.connection() as connection:
         assert connection.default_channel.queue_declare("bulk", passive=True).message_count == 1

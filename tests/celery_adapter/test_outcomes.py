@@ -124,7 +124,7 @@ def test_a_canvas_finishes_correctly_if_the_connection_is_lost_at_any_adapter_qu
         (99, [("on_failure", OperationalError), "refund"], ("FAILURE", "ERROR")),
     ],
 )
-def test_a_lost_connection_calls_the_failure_hook_and_errback_only_if_the_task_is_not_repeated(
+def test_a_task_that_loses_its_connection_calls_its_failure_hooks_only_after_the_final_attempt(
     task, losses, effects, states
 ):
     @task(base=Hooked)
@@ -213,7 +213,9 @@ def test_a_terminated_task_stays_revoked_although_its_code_keeps_running(app, ta
 
 @pytest.mark.parametrize("effect", ["ship", "refund"])
 @pytest.mark.parametrize("terminates", [False, True], ids=["cancel", "terminate"])
-def test_a_cancel_during_the_hooks_does_not_change_the_outcome(task, once, terminates, effect):
+def test_cancelling_a_task_during_the_task_postrun_signal_does_not_change_its_outcome(
+    task, once, terminates, effect
+):
     @task()
     def charge():
         calls.append("charge")
@@ -230,7 +232,7 @@ def test_a_cancel_during_the_hooks_does_not_change_the_outcome(task, once, termi
 
 
 @pytest.mark.parametrize(("signal", "warns"), [("SIGUSR1", True), ("SIGTERM", False), (9, False)])
-def test_revoke_warns_about_a_termination_signal_that_it_ignores(app, task, caplog, signal, warns):
+def test_revoke_warns_if_its_signal_argument_is_unsupported(app, task, caplog, signal, warns):
     @task(bind=True)
     def export(self):
         app.control.revoke(self.request.id, terminate=True, signal=signal)
@@ -263,7 +265,7 @@ def test_a_tasks_outcome_is_stored_even_if_the_task_leaves_a_transaction_open(ta
 
 @commits
 @pytest.mark.slow
-def test_a_tasks_outcome_is_stored_even_after_an_aborted_transaction_or_a_raw_begin(task):
+def test_the_outcome_is_stored_even_if_the_task_leaves_a_transaction_aborted_or_open(task):
     @task()
     def load(statement, fails):
         transaction.set_autocommit(statement.startswith("BEGIN"))
@@ -451,7 +453,7 @@ def test_a_task_that_raises_system_exit_is_redelivered_with_reject_on_worker_los
     assert calls == ["ship"]
 
 
-def test_a_time_limit_error_is_stored_when_the_call_overrides_ignore_result(task, attempt_step):
+def test_a_time_limit_error_is_stored_if_apply_async_turns_off_ignore_result(task, attempt_step):
     @task(ignore_result=True, **LIMITED)
     def charge():
         pass

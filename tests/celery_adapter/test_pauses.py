@@ -26,7 +26,7 @@ def test_a_chord_waits_for_a_paused_member_without_calling_its_errback():
 
 
 @pytest.mark.parametrize("end_hold", [lambda: shift(3600), lambda: Limit.objects.lift("celery:flaky")])
-def test_pausing_a_tasks_limit_key_blocks_new_calls_and_retries_even_without_a_rate_limit(end_hold, capsys):
+def test_pausing_a_task_blocks_new_calls_and_retries_even_if_it_has_no_rate_limit(end_hold, capsys):
     retrying = flaky.delay(1)
     drain()
     call_command("durable_limits", "hold", "celery:flaky", "1h")
@@ -42,7 +42,7 @@ def test_pausing_a_tasks_limit_key_blocks_new_calls_and_retries_even_without_a_r
     assert retrying.state == queued.state == "SUCCESS"
 
 
-def test_pausing_a_celery_tasks_limit_key_does_not_block_a_workflow_with_the_same_name():
+def test_pausing_a_celery_task_does_not_block_a_workflow_with_the_same_name():
     workflow(name="shop.sync")(lambda: None).enqueue()
     Limit.objects.hold("celery:shop.sync", 3600)
     assert drain() == 1

@@ -312,7 +312,9 @@ def test_erasure_removes_personal_data_from_every_table_except_schedules(shop, a
 
 
 @pytest.mark.slow
-def test_redaction_covers_every_page_command_and_log(shop, admin_client, tmp_path, follow_guide, caplog):
+def test_secrets_are_redacted_in_admin_pages_command_output_and_logs(
+    shop, admin_client, tmp_path, follow_guide, caplog
+):
     follow_guide("privacy")
     caplog.set_level(logging.DEBUG, "django_durable")
     start_everything(shop, admin_client, tmp_path)
@@ -358,7 +360,7 @@ def mask_stored_message(value, *, what, **_):
     return value
 
 
-def test_a_redact_function_written_for_the_stored_message_format_still_works(settings):
+def test_a_redact_function_that_expects_the_raw_celery_message_still_works(settings):
     settings.DURABLE = {"REDACT": f"{__name__}.mask_stored_message"}
     assert 'name = "ada", password = "masked"' in run_command(
         "durable_runs", "show", register.delay("ada", MARKER).id

@@ -66,7 +66,7 @@ def test_inspect_lists_a_running_task_as_active_and_counts_it_in_stats(app):
     assert (safe["args"], stats["total"]) == ("(hidden)", {"echo": 2})
 
 
-def test_query_task_describes_only_the_given_tasks_that_a_worker_has(app):
+def test_inspect_query_task_returns_only_the_requested_active_and_scheduled_tasks(app):
     replies = []
 
     def look(**_):

@@ -189,7 +189,7 @@ def test_the_system_check_reports_unsupported_configuration_with_a_hint(app, new
     assert (message.id, bool(message.hint)) == (f"durable.{problem}", True)
 
 
-def test_periodic_tasks_in_the_tables_of_django_celery_beat_are_reported(monkeypatch):
+def test_the_system_check_warns_if_django_celery_beat_is_installed(monkeypatch):
     monkeypatch.setattr(apps, "is_installed", lambda name: name == "django_celery_beat")
     assert [each.id for each in check()] == ["durable.W031"]
 

@@ -90,7 +90,7 @@ def test_the_system_check_reports_prefork_settings_only_if_the_platform_cannot_f
     assert [name for name in config if name in check()] == list(config)
 
 
-def test_task_options_are_reported_wherever_the_project_has_set_them(new_app):
+def test_the_system_check_finds_unsupported_task_options_wherever_they_are_set(new_app):
     class AtMostOnce(Task):
         acks_late = False
 
@@ -132,7 +132,7 @@ def test_the_system_check_reports_a_second_celery_app_that_uses_the_durable_tran
 @pytest.mark.parametrize(
     "name", ["broker_url", "broker_write_url", "CELERY_BROKER_URL", "CELERY_BROKER_WRITE_URL"]
 )
-def test_a_broker_url_that_overrides_the_transport_fails_the_check_but_diverts_no_task(
+def test_a_conflicting_broker_url_fails_the_system_check_and_is_not_used_to_send_tasks(
     new_app, monkeypatch, name
 ):
     app = new_app()
@@ -150,7 +150,7 @@ def test_an_ordinary_broker_url_is_ignored(new_app):
     assert (retrieve(app.send_task("echo", [1]).id).status, check()) == ("ENQUEUED", "")
 
 
-def test_a_result_backend_from_the_environment_is_reported(monkeypatch):
+def test_the_system_check_warns_about_a_result_backend_set_in_the_environment(monkeypatch):
     monkeypatch.setenv("CELERY_RESULT_BACKEND", "cache+memory://")
     assert "(durable.W033) The environment variable CELERY_RESULT_BACKEND" in check()
 

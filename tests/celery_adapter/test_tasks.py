@@ -131,7 +131,7 @@ def test_two_tasks_can_share_an_id():
     assert calls == [1, 2]
 
 
-def test_retries_are_attempts_of_one_run_and_call_the_hooks():
+def test_retrying_a_task_reuses_its_run_and_calls_the_on_retry_hook():
     result = flaky.delay(2)
     drain()
     assert (result.state, len(calls)) == ("RETRY", 2)
@@ -167,7 +167,7 @@ def test_a_retry_can_move_to_another_queue():
     assert (result.get(), {run.queue for run in runs("count_down")}) == (1, {"celery", "slow"})
 
 
-def test_a_task_that_rejects_or_exits_fails_unless_it_asks_to_be_requeued():
+def test_a_task_fails_if_it_exits_or_raises_reject_without_requeue():
     requeued, rejected, left = project.reject.delay(True), project.reject.delay(False), project.leave.delay()
     drain()
     shift(1)
@@ -231,7 +231,7 @@ def test_a_deploy_can_change_the_rate_limit_of_a_task_that_is_retrying(monkeypat
 
 
 @pytest.mark.django_db(transaction=True)
-def test_progress_states_are_stored_and_ignored_or_forgotten_results_read_as_pending():
+def test_task_state_reflects_progress_updates_and_is_pending_if_the_result_was_discarded():
     project.report_progress.delay()
     ignored, forgotten = add.apply_async([1, 2], ignore_result=True), add.delay(1, 2)
     drain()
@@ -320,7 +320,7 @@ def test_revoking_no_id_or_an_unknown_one_is_not_an_error(app, caplog):
     assert (app.AsyncResult("unknown").state, caplog.text) == ("REVOKED", "")
 
 
-def test_terminating_a_task_without_a_time_limit_cancels_its_run_and_suggests_setting_one(app, caplog):
+def test_terminating_a_task_cancels_its_run_and_warns_if_it_has_no_time_limit(app, caplog):
     @app.task(name="stubborn", bind=True, shared=False)
     def stubborn(self):
         app.control.revoke(self.request.id, terminate=True)

@@ -60,7 +60,7 @@ def test_a_worker_enforces_time_limits_and_terminates_revoked_tasks(start):
     assert worker.stop() == 0
 
 
-def test_time_limits_do_not_fail_a_finished_task_that_is_waiting_out_an_outage(start):
+def test_time_limits_do_not_fail_a_task_while_an_outage_delays_storing_its_result(start):
     start()
     result = (return_in_outage.s().set(soft_time_limit=2.9, time_limit=3) | echo.s()).delay()
     assert result.get(LONGEST) == "returned"
@@ -74,9 +74,7 @@ def test_a_burst_worker_waits_only_for_a_retry_with_a_short_countdown(monkeypatc
     assert result.state == state
 
 
-def test_with_preload_a_dead_worker_process_is_replaced_and_all_exit_when_the_parent_is_killed(
-    start, tmp_path
-):
+def test_with_preload_child_processes_exit_with_their_parent_and_a_dead_one_is_replaced(start, tmp_path):
     worker = start("--processes=2", "--slots=1", "--preload")
     members = [die_once.s(str(tmp_path), 1), add.s(1, 1), add.s(2, 2).set(time_limit=LONGEST)]
     assert chord(members, total.s()).delay().get(LONGEST) == 7
@@ -88,7 +86,7 @@ def test_with_preload_a_dead_worker_process_is_replaced_and_all_exit_when_the_pa
     until(lambda: not worker.backends())
 
 
-def test_a_signal_stops_preloaded_processes_cleanly(start):
+def test_a_worker_started_with_preload_stops_all_its_processes_cleanly_on_a_signal(start):
     worker = start("--processes=2", "--preload")
     until(lambda: Executor.objects.count() == 2)
     assert worker.stop() == 0

@@ -78,12 +78,12 @@ class History:
         return self.open.pop(self.dice.choice(list(self.open))) if self.open else []
 
 
-def test_counting_from_the_oldest_claim_number_misses_no_active_run():
+def test_counting_active_runs_from_the_cached_oldest_claim_misses_none():
     for seed in range(HISTORIES):
         assert History(seed).run() == 0, seed
 
 
-def test_the_lower_bound_for_counting_active_runs_advances_once_earlier_claims_have_finished():
+def test_the_cached_oldest_claim_advances_when_no_claim_is_in_progress():
     oldest = OldestInFlight()
     oldest.record_poll(100, frozenset())
     oldest.record("a", None)
@@ -91,7 +91,7 @@ def test_the_lower_bound_for_counting_active_runs_advances_once_earlier_claims_h
     assert (oldest.get("a"), oldest.get("b"), oldest.get("c")) == (101, 70, FROM_START)
 
 
-def test_the_lower_bound_for_counting_active_runs_advances_even_if_claims_always_overlap():
+def test_the_cached_oldest_claim_advances_even_if_some_claim_is_always_in_progress():
     """One of a busy fleet is always under way; it is enough that those of the look before are over."""
     oldest = OldestInFlight()
     for look in range(1, 10):
@@ -100,7 +100,7 @@ def test_the_lower_bound_for_counting_active_runs_advances_even_if_claims_always
     assert oldest.get("a") == 81
 
 
-def test_an_uncommitted_claim_keeps_the_lower_bound_for_counting_active_runs_from_advancing():
+def test_the_cached_oldest_claim_does_not_advance_past_an_uncommitted_claim():
     oldest = OldestInFlight()
     oldest.record_poll(10, frozenset())
     for look in range(2, 10):

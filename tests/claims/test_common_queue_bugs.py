@@ -71,7 +71,7 @@ def peer() -> psycopg.Connection[Any]:
 
 
 @pytest.mark.parametrize("ends_first", [True, False])
-def test_a_run_whose_enqueue_commits_just_as_its_limit_gains_capacity_is_claimed_by_the_next_poll(
+def test_a_run_is_not_missed_if_it_is_enqueued_just_as_its_limit_regains_capacity(
     ends_first: bool,
 ) -> None:
     Limit.objects.create(key="one", max_running=1)
@@ -269,7 +269,7 @@ def test_runs_of_other_workers_do_not_count_against_the_concurrency_of_this_work
 
 
 @pytest.mark.parametrize("fair", [True, False])
-def test_runs_of_several_limit_keys_enqueued_together_follow_each_keys_limit_and_order(fair: bool) -> None:
+def test_runs_enqueued_together_are_claimed_in_order_up_to_the_limit_of_each_key(fair: bool) -> None:
     Queue.objects.filter(name="default").update(fair=fair)
     Limit.objects.bulk_create([Limit(key=f"g{group}", max_running=2) for group in range(5)])
     with transaction.atomic():

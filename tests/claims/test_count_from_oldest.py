@@ -110,11 +110,11 @@ def missed(seeds: range) -> list[str]:
     return []
 
 
-def test_no_active_run_has_a_claim_number_below_the_cached_oldest_one():
+def test_no_active_run_is_older_than_the_cached_oldest_claim():
     assert missed(HISTORIES) == []
 
 
-def test_claims_that_skip_dead_rows_when_counting_limit_usage_match_the_reference():
+def test_claims_that_skip_dead_rows_match_the_reference_implementation():
     assert differences(range(200, size(205, thorough=260))) == []
 
 
@@ -131,7 +131,7 @@ def test_a_claim_begun_before_a_limit_existed_counts_toward_it_once_committed():
     assert ids(claimer.claim(QUEUE, 5)) == others[3:4]
 
 
-def test_a_transaction_that_only_reads_the_sequence_does_not_stall_the_oldest_claim_number():
+def test_the_cached_oldest_claim_advances_during_a_database_dump():
     """A dump does, and holds its locks for hours."""
     dump = connection.copy()
     with dump.cursor() as cursor:

@@ -67,7 +67,7 @@ def test_a_run_that_the_cursors_missed_is_found_by_the_next_full_scan(poll):
     assert len(poll(INTERVAL * cursors.FULL_PASS_FACTOR)) == 1
 
 
-def test_a_full_discovery_interval_of_0_makes_every_poll_a_full_scan():
+def test_setting_full_discovery_interval_to_zero_makes_every_poll_a_full_scan():
     with override_settings(DURABLE={"CURSORS": "always", "FULL_DISCOVERY_INTERVAL": 0}):
         poll = Poll()
         for _ in range(3):
@@ -94,7 +94,7 @@ def test_a_server_restart_behind_a_pooler_causes_a_full_scan(poll):
     assert poll.passes == 2
 
 
-def test_claims_work_after_a_failed_full_scan_and_the_next_scan_takes_a_new_snapshot(poll, monkeypatch):
+def test_a_failed_full_scan_does_not_stop_claims_and_is_retried_with_a_new_snapshot(poll, monkeypatch):
     with monkeypatch.context() as broken:
         in_sql("select_waiting_priorities", "w.rank > walk.rank", "1 / (w.rank - w.rank) > 0")(broken)
         echo.enqueue()

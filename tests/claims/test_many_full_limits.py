@@ -88,7 +88,7 @@ class TestKeys:
         QueueWorld(keys={"a": {"max_running": 1}}).load()
         assert full_keys() == []
 
-    def test_the_query_for_exhausted_limit_keys_counts_from_each_keys_cached_oldest_active_run(self):
+    def test_the_query_for_full_limit_keys_skips_rows_older_than_the_cached_oldest_claim(self):
         QueueWorld([running("a", 1), running("a", 2)], keys={"a": {"max_running": 2}}).load()
         first, second = WorkflowStatus.objects.order_by("claim_seq").values_list("claim_seq", flat=True)
         oldest = OldestInFlight()
@@ -114,9 +114,7 @@ class TestKeys:
         assert full_keys() == names[:20]
         assert [run.id for run in claimer_of(world).claim(HERE, 1).runs] == ["w41"] == world.expected()
 
-    def test_the_query_for_exhausted_limit_keys_sends_a_bounded_number_of_cached_claim_numbers(
-        self, monkeypatch
-    ):
+    def test_the_query_for_full_limit_keys_has_a_bounded_size_however_many_keys_are_cached(self, monkeypatch):
         monkeypatch.setattr(usage, "MAX_LIMITS", 2)
         QueueWorld([running("b", 1)], keys={key: {"max_running": 1} for key in "abc"}).load()
         known = OldestInFlight()

@@ -50,7 +50,7 @@ def test_an_exact_limit_overrides_patterns_and_the_longest_pattern_wins():
     assert claim_by_key() == {"c:1": 1, "c:2": 1, "c:*": 1, "c:big:1": 2, "c:big:7": 3, "c": 4, "C:1": 4}
 
 
-def test_only_a_star_is_a_wildcard_and_only_in_a_pattern_limit():
+def test_no_character_is_a_wildcard_except_the_star_in_a_pattern_limit():
     Limit.objects.set("a*", max_running=1)
     Limit.objects.set("%_\\*", max_running=1, pattern=True)
     enqueue("a*", "ab", "%_\\1", "xy\\1")
@@ -63,7 +63,7 @@ def test_a_pattern_must_have_exactly_one_star_at_its_end(key):
         Limit.objects.set(key, max_running=1, pattern=True)
 
 
-def test_a_pattern_limit_cannot_be_paused_and_its_runs_cannot_be_started_inline():
+def test_the_start_and_hold_methods_reject_pattern_limits():
     Limit.objects.set("c:*", max_running=1, pattern=True)
     with pytest.raises(InvalidOption, match="c:1"):
         echo.using(limit_key="c:1").start(1)
@@ -121,7 +121,7 @@ class TestDisplay:
         assert {row["key"]: row.get("pattern") for row in listed} == {"c:*": True, "c:9": None}
         assert "limited by c:*" in durable_limits("clear", "c:9")
 
-    def test_why_waiting_names_the_exhausted_limit_key_whose_admin_url_redirects_to_the_pattern_limit(
+    def test_the_wait_reason_and_the_admin_show_the_usage_of_a_key_that_matches_a_pattern_limit(
         self, queued, admin_client
     ):
         (reason,) = [reason for reason in control.why_waiting(queued.id) if reason.cause == "limit_full"]

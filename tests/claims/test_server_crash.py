@@ -36,7 +36,7 @@ def ask(server: Server, statement: str) -> tuple[Any, ...] | None:
         return None
 
 
-def test_the_snapshot_query_detects_a_postgres_crash_even_if_the_postmaster_survives(server):
+def test_a_postgres_crash_is_detected_even_if_the_postmaster_survives(server):
     moment = f"SELECT since FROM ({sql.load('select_snapshot')}) AS s (snapshot, since)"
     started = "SELECT pg_postmaster_start_time()"
     before, postmaster = ask(server, moment), ask(server, started)

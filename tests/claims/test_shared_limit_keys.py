@@ -64,7 +64,7 @@ def test_queues_of_equal_priority_alternate_on_a_shared_limit(work):
 
 
 @pytest.mark.parametrize("priority", [0, 1])
-def test_a_queue_that_claims_promptly_keeps_its_share_of_a_shared_limit(work, clock, priority):
+def test_a_queue_keeps_its_share_of_a_limit_as_long_as_its_worker_keeps_claiming(work, clock, priority):
     enqueue("other", 10, priority=priority)
     for _ in range(10):
         if not priority:
@@ -73,7 +73,7 @@ def test_a_queue_that_claims_promptly_keeps_its_share_of_a_shared_limit(work, cl
         clock.now += PATIENCE / 5
 
 
-def test_a_claim_yields_to_a_higher_priority_run_in_another_queue_even_behind_unrelated_runs(work):
+def test_a_shared_limit_is_reserved_for_a_higher_priority_run_far_back_in_another_queue(work):
     enqueue("other", 50, limit_key="unrelated", priority=1)
     enqueue("other", priority=1)
     assert work("bulk") == 0
@@ -94,7 +94,7 @@ def test_a_lower_priority_queue_uses_the_remaining_capacity_of_a_shared_limit(wo
     ],
     ids=["paused", "no worker", "another version"],
 )
-def test_a_queue_that_cannot_start_its_run_does_not_block_a_shared_limit(work, change):
+def test_a_shared_limit_is_not_reserved_for_a_higher_priority_run_that_cannot_start(work, change):
     enqueue("other", priority=1, app_version="1")
     change()
     assert work("bulk") == 1

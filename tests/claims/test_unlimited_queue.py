@@ -158,7 +158,7 @@ def test_a_transition_signal_receiver_runs_in_the_transaction_of_the_claim(poll)
     assert in_status("PENDING") == set()
 
 
-def test_a_session_with_a_stricter_default_isolation_claims_in_one_round_trip(poll):
+def test_a_claim_takes_one_round_trip_even_if_the_default_isolation_level_is_serializable(poll):
     with connection.cursor() as cursor:
         cursor.execute("SET default_transaction_isolation = 'serializable'")
     ids = enqueue(2)

@@ -92,9 +92,7 @@ def test_a_queue_that_has_never_had_work_gets_no_cursors(claimer):
 
 
 @pytest.mark.parametrize("groups", [5, 50])
-def test_cursors_are_turned_on_when_a_claim_lists_many_limit_keys_to_get_past_blocked_runs(
-    claimer, monkeypatch, groups
-):
+def test_cursors_are_turned_on_when_a_claim_has_to_scan_many_limit_keys(claimer, monkeypatch, groups):
     monkeypatch.setattr(cursors, "MANY_GROUPS", 10)
     Limit.objects.set("blocked", max_running=1)
     echo.using(limit_key="blocked").enqueue_many([((0,), {})] * 30)

@@ -152,7 +152,7 @@ def test_the_runs_of_a_worker_are_counted_only_if_the_queue_has_a_limit_per_work
     assert ("never executed" not in of_own) is counts, plan
 
 
-def test_waking_counts_toward_the_rate_limit_if_the_run_gave_up_its_slot(drain):
+def test_a_run_that_gave_up_its_slot_to_sleep_counts_toward_the_rate_limit_again_on_waking(drain):
     """A row in line does not say that it began before: the claim asks the rate for room, and counts it."""
     Queue.objects.create(name="loose", waiting_holds_slot=False, rate_limit=2, rate_period=timedelta(hours=1))
     sleeps = workflow(name="sleeps", queue="loose")(lambda: sleep(3600))
@@ -166,7 +166,7 @@ def test_waking_counts_toward_the_rate_limit_if_the_run_gave_up_its_slot(drain):
     assert run.status == Status.ENQUEUED
 
 
-def test_waking_does_not_count_toward_the_rate_limit_if_the_run_kept_its_slot(drain):
+def test_a_run_that_keeps_its_slot_while_sleeping_counts_toward_the_rate_limit_only_once(drain):
     Queue.objects.create(name="tight", rate_limit=1, rate_period=timedelta(hours=1))
     sleeps = workflow(name="sleeps", queue="tight")(lambda: sleep(3600))
     run = sleeps.enqueue()

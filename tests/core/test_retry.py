@@ -140,7 +140,7 @@ def test_retries_stop_at_max_attempts():
     assert not RetryPolicy().should_retry(1, ValueError())
 
 
-def test_only_exception_subclasses_are_retried_by_default():
+def test_ordinary_exceptions_are_retried_by_default_but_system_exit_is_not():
     policy = RetryPolicy(max_attempts=2)
     assert policy.should_retry(1, KeyError())
     assert not policy.should_retry(1, SystemExit())

@@ -20,13 +20,13 @@ sizes = st.lists(st.integers(0, 2 * CHARACTERS_PER_STATEMENT))
 
 
 @given(sizes)
-def test_batch_slices_keeps_row_order_and_ends_a_batch_once_it_reaches_the_size_limit(rows):
+def test_rows_are_split_into_batches_by_size_and_keep_their_order(rows):
     found = [rows[batch] for batch in batch_slices(rows)]
     assert [row for batch in found for row in batch] == rows
     assert all(sum(batch[:-1]) < CHARACTERS_PER_STATEMENT for batch in found)
 
 
-def test_batch_slices_starts_a_new_batch_at_the_maximum_number_of_rows():
+def test_a_new_batch_starts_after_the_maximum_number_of_rows():
     found = [range(batch.start, batch.stop) for batch in batch_slices([0] * (ROWS_PER_STATEMENT + 1))]
     assert [len(batch) for batch in found] == [ROWS_PER_STATEMENT, 1]
 

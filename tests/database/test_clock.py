@@ -51,7 +51,7 @@ def test_the_database_clock_is_read_again_after_a_second(db, here, monkeypatch):
     assert len(looks) == 2
 
 
-def test_shifting_time_by_a_sleep_duration_ends_the_sleep_despite_clock_drift(db, monkeypatch):
+def test_the_shift_test_helper_ends_a_sleep_despite_clock_drift(db, monkeypatch):
     monkeypatch.setattr(clock, "now", lambda using: clock.read(using) + 60)
 
     @workflow

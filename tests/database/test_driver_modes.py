@@ -26,7 +26,7 @@ def test_runs_work_with_a_server_side_binding_cursor_factory(monkeypatch):
 
 
 @pytest.mark.parametrize("block", [nullcontext, transaction.atomic])
-def test_runs_can_be_enqueued_in_a_pipeline(block):
+def test_runs_can_be_enqueued_in_psycopg_pipeline_mode(block):
     connection.ensure_connection()
     with block(), connection.connection.pipeline():
         connection.connection.execute("SELECT 1")

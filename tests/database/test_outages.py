@@ -106,7 +106,7 @@ def test_an_error_of_another_database_is_not_an_outage_on_a_threads_first_connec
 
 
 @pytest.mark.django_db(transaction=True)
-def test_errors_after_a_reconnect_count_as_an_outage_until_forget_losses_is_called():
+def test_driver_errors_count_as_an_outage_until_the_record_of_lost_connections_is_cleared():
     def judge():
         for _ in range(2):
             connections["default"].close()
@@ -256,7 +256,7 @@ def test_a_conflicting_transaction_is_retried_until_it_succeeds(db, caplog):
 
 
 @pytest.mark.usefixtures("_without_pauses")
-def test_a_transaction_that_always_conflicts_is_logged_and_given_up(db, caplog):
+def test_a_persistent_deadlock_is_logged_and_raised_after_the_last_retry(db, caplog):
     endless = Deadlocked(float("inf"))
     with pytest.raises(OperationalError):
         retry_on_outage(endless, "default")

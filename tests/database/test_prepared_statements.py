@@ -182,7 +182,7 @@ class TestLostPlans:
         assert kept() == {"select_queue_limits_1": (1 if age else 2, 0)}
 
     @pytest.mark.parametrize("age", [0, LONG_LIFETIME])
-    def test_a_lost_plan_fails_one_transaction_and_is_then_prepared_again(self, clock, age):
+    def test_a_deallocated_statement_fails_one_transaction_and_is_then_prepared_again(self, clock, age):
         limits_of("mail"), limits_of("mail")
         run("DEALLOCATE ALL")
         clock[0] += age
@@ -261,7 +261,7 @@ def test_a_plan_that_was_made_on_empty_tables_scans_no_whole_table():
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.usefixtures("new_tables")
-def test_a_claim_planned_for_a_backlog_without_steps_does_not_read_all_steps():
+def test_the_claim_query_avoids_a_table_scan_even_if_the_steps_table_was_analyzed_while_empty():
     run(LOAD_READY.format(n=10_000, queue="default", key="NULL", partition="NULL", priority="0"))
     run("VACUUM ANALYZE durable_workflow_status, durable_step_output")
     assert tables_read("update_claimed_from_front") == []

@@ -23,5 +23,5 @@ from django_durable.database.sessions import changes_session
         ('UPDATE "orders" SET "attempts" = 1', False),
     ],
 )
-def test_statements_that_change_session_state_are_distinguished_from_those_that_do_not(statement, is_change):
+def test_sql_statements_that_change_session_state_are_detected(statement, is_change):
     assert changes_session(statement) is is_change

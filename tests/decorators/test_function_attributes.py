@@ -85,5 +85,5 @@ def test_a_function_that_is_already_a_step_or_workflow_cannot_be_declared_again(
             outer(inner)
 
 
-def test_the_type_hints_of_using_list_exactly_the_accepted_options():
+def test_the_type_hints_of_the_using_method_match_the_accepted_options():
     assert UsingOptions.__optional_keys__ == set(NAMES)

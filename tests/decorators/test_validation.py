@@ -60,7 +60,7 @@ def test_check_call_rejects_arguments_that_do_not_fit_the_workflows_signature(ar
         (lambda: None, False),
     ],
 )
-def test_wants_idempotency_key_is_true_only_if_the_step_has_that_keyword_parameter(function, wanted):
+def test_a_step_detects_whether_its_function_has_an_idempotency_key_parameter(function, wanted):
     assert step(function).wants_idempotency_key is wanted
 
 
@@ -74,7 +74,7 @@ def test_wants_idempotency_key_is_true_only_if_the_step_has_that_keyword_paramet
         (lambda a: None, (1,), {}, False),
     ],
 )
-def test_lacks_idempotency_key_is_true_if_a_call_omits_that_argument(function, args, kwargs, lacks):
+def test_a_step_detects_whether_a_call_omits_the_idempotency_key_argument(function, args, kwargs, lacks):
     assert step(function).lacks_idempotency_key(args, kwargs) is lacks
 
 

@@ -60,7 +60,7 @@ class TestCausesThatNeedAnOperator:
             ExecutorFactory.create(**columns)
         assert causes(queued())[0] == Cause.NO_WORKER
 
-    def test_workers_are_not_reported_as_full_when_there_are_none(self):
+    def test_a_queue_without_workers_is_not_reported_as_having_busy_workers(self):
         found = causes(queued(queue=QueueFactory.create(worker_concurrency=1).name))
         assert Cause.NO_WORKER in found
         assert Cause.WORKERS_FULL not in found
@@ -97,7 +97,7 @@ class TestCausesThatNeedAnOperator:
 
 @pytest.mark.usefixtures("worker")
 class TestLimits:
-    def test_why_waiting_reports_a_full_queues_usage_limit_and_running_runs_oldest_first(self):
+    def test_the_wait_reason_for_a_full_queue_includes_the_limit_and_the_runs_that_fill_it(self):
         queue = QueueFactory.create(concurrency=2)
         running = [
             run_in(Status.PENDING, queue=queue.name, executor_id=Executor.objects.get().pk) for _ in range(2)
@@ -184,7 +184,7 @@ class TestQueuePosition:
         assert "100 runs are ahead" in reason.text
         assert causes(queued(priority=1)) == [Cause.NEXT]
 
-    def test_why_queue_waits_explains_the_first_run_and_is_empty_for_an_empty_queue(self):
+    def test_the_wait_reason_of_a_queue_is_that_of_its_first_run_if_it_has_one(self):
         assert control.why_queue_waits("default") == ()
         queued()
         assert [reason.cause for reason in control.why_queue_waits("default")] == [Cause.NEXT]

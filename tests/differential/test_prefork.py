@@ -120,7 +120,7 @@ def test_worker_concurrency_is_divided_among_the_processes_unless_slots_is_given
     assert server.value("SELECT array_agg(slots ORDER BY slots) FROM durable_executor") == slots
 
 
-def test_terminate_kills_only_the_revoked_tasks_process_and_other_tasks_still_finish(shop):
+def test_terminating_a_task_kills_its_process_without_affecting_other_tasks(shop):
     shop.send("wait.apply_async(['first'], task_id='first'); wait.delay('second')")
     shop.worker("--slots=3", "--preload")
     first, second = shop.wait_for("first"), shop.wait_for("second")

@@ -57,7 +57,7 @@ def shop(project, server, tmp_path):
         ("threads", "database"),
     ],
 )
-def test_an_interrupted_at_most_once_task_fails_until_an_operator_retries_it(shop, server, pool, victim):
+def test_an_interrupted_at_most_once_task_fails_and_can_be_retried_manually(shop, server, pool, victim):
     def list_starts():
         return (shop.folder / "started").read_text().split()
 

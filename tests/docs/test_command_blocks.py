@@ -228,7 +228,7 @@ def test_the_documented_command_explains_why_a_run_has_not_started():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_the_commands_for_incidents_pause_limit_cancel_and_retry():
+def test_the_commands_in_the_incidents_guide_work():
     outage = [ConnectionError()]
 
     @step

@@ -98,7 +98,7 @@ def test_the_sentry_setup_example_runs(monkeypatch):
 
 
 @pytest.mark.django_db
-def test_the_progress_guides_template_renders_the_status_with_valid_view_and_script_urls(settings):
+def test_the_example_progress_template_renders_the_run_status_and_valid_urls(settings):
     page = ModuleType("docs.progress")
     exec("".join(blocks("python", "docs/guides/progress.md")), vars(page))
     settings.ROOT_URLCONF = page

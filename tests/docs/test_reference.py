@@ -52,7 +52,7 @@ def test_the_reference_lists_each_option_of_a_decorator_with_its_default(name):
     assert with_defaults(f"`@{name}`") == defaults_of(function)
 
 
-def test_the_reference_lists_each_option_of_using_with_its_default():
+def test_the_reference_lists_each_option_of_the_using_method_with_its_default():
     own = {f.name: f.default_factory() if f.default is MISSING else f.default for f in fields(Options)}
     assert with_defaults("`using()`") == {name: own[name] for name in NAMES}
 

@@ -30,7 +30,7 @@ def test_each_message_on_the_troubleshooting_page_exists_in_the_code(code, head)
     assert re.search(PLACEHOLDER.join(parts), code)
 
 
-def test_the_troubleshooting_page_has_messages_to_check():
+def test_error_messages_can_be_extracted_from_the_troubleshooting_page():
     assert len(HEADS) > 10
 
 

@@ -73,7 +73,7 @@ def test_processes_share_a_server_that_stops_when_the_last_one_exits(root):
         _answer(first.url)
 
 
-def test_the_server_survives_a_killed_process_and_stops_when_the_last_one_is_killed(root):
+def test_the_server_keeps_running_until_the_last_process_using_it_is_killed(root):
     with using(root) as other:
         with using(root) as killed:
             killed.process.kill()

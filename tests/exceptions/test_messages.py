@@ -167,7 +167,7 @@ def test_waiting_for_a_result_without_a_worker_logs_a_warning(caplog, monkeypatc
 
 
 @pytest.mark.django_db
-def test_a_message_to_an_ended_run_logs_a_warning_and_an_identical_enqueue_does_not(caplog):
+def test_sending_a_message_to_a_finished_run_logs_a_warning(caplog):
     run = pack.using(id="messages-1").enqueue(1)
     pack.using(id="messages-1").enqueue(1)
     assert caplog.messages == []
@@ -219,7 +219,7 @@ def test_a_long_cancel_reason_is_truncated_in_the_middle():
     assert len(caught.value.reason) < 11_000
 
 
-def test_attributes_that_expand_to_too_many_values_are_rejected():
+def test_run_attributes_with_too_many_nested_values_are_rejected():
     value = []
     for _ in range(30):
         value = [value, value]

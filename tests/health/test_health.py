@@ -102,7 +102,7 @@ def broken():
 
 
 @pytest.mark.usefixtures("_runs")
-def test_the_deep_health_check_accepts_waiting_runs_and_gaps_in_step_numbers_left_by_a_retry():
+def test_the_deep_health_check_does_not_report_waiting_or_retried_runs_as_damaged():
     assert problems(HOUR, deep=True) == []
     control.retry("parent")
     assert [row.number for row in control.steps("parent")] == [1, 2, 4]
@@ -288,7 +288,7 @@ def test_a_run_whose_history_does_not_match_the_deployed_code_is_reported_as_mis
     assert [reason.error for reason in control.why_waiting(run)] == ["UnexpectedStep"]
 
 
-def test_a_postponed_retry_is_not_reported_as_missing_code(reported):
+def test_a_manually_delayed_retry_is_not_reported_as_missing_code(reported):
     run = job.using(max_attempts=2).enqueue(True)
     Runner(Writer("default"), "default").run(
         *Claimer(ExecutorFactory().id, "default").claim("default", 1).runs

@@ -84,7 +84,7 @@ def test_a_quarantined_run_replays_without_a_mismatch():
     assert "1 of 1 calls replayed" in replay(run)
 
 
-def test_a_set_result_in_a_different_order_is_not_a_mismatch():
+def test_a_replay_that_returns_the_same_set_in_a_different_order_is_not_a_mismatch():
     texts = [f"text {n}" for n in range(1000)]
     backwards = texts[::-1]
     run = recorded(lambda: set(texts))
@@ -93,7 +93,7 @@ def test_a_set_result_in_a_different_order_is_not_a_mismatch():
 
 
 @pytest.mark.parametrize("now", [{"other"}, {"text", "more"}, None])
-def test_a_set_result_with_different_members_is_a_mismatch(now):
+def test_a_replay_that_returns_a_set_with_different_members_is_a_mismatch(now):
     run = recorded(lambda: {"text"})
     deploy(lambda: now)
     with pytest.raises(CommandError, match="different value"):

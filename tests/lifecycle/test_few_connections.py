@@ -184,9 +184,7 @@ def test_a_connection_shortage_does_not_close_a_connection_with_an_open_iterator
 
 
 @pytest.mark.parametrize("url", [10], indirect=True)
-def test_a_run_whose_threads_need_more_connections_than_allowed_fails_without_affecting_the_next(
-    start, url, tmp_path
-):
+def test_a_run_that_opens_too_many_connections_fails_without_affecting_the_next_run(start, url, tmp_path):
     start("--no-listen", "--no-maintenance", DATABASE_URL=url)
     with pytest.raises(OperationalError, match="too many connections"):
         call.enqueue("count_on_too_many_threads", str(tmp_path / "marks")).result(timeout=MINUTE)

@@ -105,7 +105,7 @@ def test_a_cancel_kills_an_isolated_task_its_subprocesses_and_its_query(start, j
     assert wait_for(jobs.get_pid.enqueue()).status == "SUCCESSFUL"
 
 
-def test_sigterm_to_a_worker_and_its_tasks_subprocesses_requeues_the_task_without_using_an_attempt(
+def test_sigterm_to_a_worker_and_its_subprocesses_requeues_the_task_without_using_an_attempt(
     start, jobs, tmp_path
 ):
     result = jobs.convert.enqueue(str(tmp_path / "done"))

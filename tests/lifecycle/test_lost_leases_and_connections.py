@@ -128,7 +128,9 @@ def _last_words(worker: WorkerProcess) -> str:
     ("name", "calls"),
     [("connect_to_missing_database", 1), ("end_own_connection", 5), ("exhaust_server_memory", 5)],
 )
-def test_isolation_does_not_change_how_often_a_database_error_repeats_a_step(start, tmp_path, name, calls):
+def test_a_database_error_repeats_isolated_and_ordinary_steps_the_same_number_of_times(
+    start, tmp_path, name, calls
+):
     start()
     runs = [
         body.enqueue(name, str(tmp_path / f"calls-{body.name}-{mode}"), isolated=mode)

@@ -40,7 +40,7 @@ def test_sigterm_lets_running_runs_finish_and_stops_further_claims(start):
     assert "2 claimed, 2 succeeded, 0 released" in worker.lines
 
 
-def test_shutdown_requeues_unfinished_runs_in_position_without_counting_an_attempt(start):
+def test_shutdown_requeues_unfinished_runs_at_their_old_positions_without_using_an_attempt(start):
     gated.enqueue_many([(("g",), {})] * 4)
     places = columns("id", "seq", "line")
     worker = start("--slots=2", "--shutdown-timeout=0.5")
@@ -102,7 +102,7 @@ def test_a_burst_worker_ends_when_every_queue_is_paused(start):
     assert run.status == Status.ENQUEUED
 
 
-def test_a_worker_whose_slots_are_all_stuck_in_cancelled_runs_exits_and_frees_the_queues_capacity(start):
+def test_a_worker_exits_if_all_its_slots_are_stuck_in_cancelled_runs(start):
     Queue.objects.set("default", concurrency=2)
     *stuck, waiting = gated.enqueue_many([(("never",), {}), (("never",), {}), (("g",), {})])
     worker = start("--slots=2", "--shutdown-timeout=0")

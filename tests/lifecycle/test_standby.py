@@ -25,7 +25,7 @@ def nothing_can_be_written() -> Iterator[None]:
             cursor.execute(f"ALTER {database} RESET default_transaction_read_only")
 
 
-def test_running_runs_continue_once_the_database_accepts_writes_again(start):
+def test_runs_in_progress_continue_once_the_database_accepts_writes_again(start):
     worker = start()
     gated_books.enqueue("g")
     until(lambda: Probe.objects.filter(ev="enter").exists())

@@ -12,7 +12,7 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.mark.parametrize(("limit", "isolated"), [("--max-memory=1", "reuse"), ("--max-tasks=1", False)])
-def test_a_worker_due_for_recycling_waits_for_its_run_and_the_health_check_reports_it(
+def test_the_health_check_reports_a_run_that_delays_the_recycling_of_its_worker(
     start, tmp_path, limit, isolated
 ):
     run = call.enqueue("wait_for_file", str(tmp_path / "marks"), isolated=isolated)

@@ -74,7 +74,7 @@ def test_a_permanent_connection_error_aborts_startup_with_a_one_line_message(sta
     assert line.endswith(told)
 
 
-def test_a_worker_that_was_connected_once_waits_even_after_a_permanent_connection_error(start, proxy):
+def test_a_running_worker_keeps_reconnecting_even_if_its_database_role_is_missing(start, proxy):
     with connection.cursor() as cursor:
         cursor.execute("CREATE ROLE durable_passing LOGIN SUPERUSER")
     try:
@@ -140,7 +140,7 @@ def test_a_disconnect_after_an_internal_pooler_error_does_not_use_an_attempt(
 
 
 @pytest.mark.parametrize("isolated", [False, "reuse"])
-def test_a_step_that_wraps_a_disk_full_error_is_repeated_when_writes_succeed(start, tmp_path, isolated):
+def test_a_step_is_repeated_after_a_disk_full_error_even_if_it_wraps_the_exception(start, tmp_path, isolated):
     file = str(tmp_path / "marks")
     with fault("53100", times=6, condition="OLD.status = 'PENDING'"):
         worker = start()

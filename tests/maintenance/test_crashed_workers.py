@@ -51,7 +51,7 @@ def running(count: int, executor: Executor) -> list[WorkflowStatus]:
     return list(WorkflowStatus.objects.filter(executor=executor).order_by("seq"))
 
 
-def test_recovery_requeues_a_dead_workers_runs_in_position_and_deletes_its_row(recovery):
+def test_recovery_deletes_a_dead_worker_and_requeues_its_runs_at_their_old_positions(recovery):
     before = running(3, ExecutorFactory.create(lost=True))
     done = recovery.run_once()
     assert (len(done.executors), done.returned, done.parked) == (1, 3, 0)
@@ -63,7 +63,7 @@ def test_recovery_requeues_a_dead_workers_runs_in_position_and_deletes_its_row(r
         assert (run.claim_token, run.executor_id, run.claim_seq, run.started_at) == (None, None, None, None)
 
 
-def test_recovery_lists_a_dead_worker_as_lost_for_a_day_and_names_it_in_its_runs_activity_logs(db):
+def test_recovery_records_a_dead_worker_in_the_activity_log_and_lists_it_as_lost_for_a_day(db):
     worker = ExecutorFactory.create(lost=True, hostname="web-1", pid=7)
     runs = running(3, worker)
     done = Recovery("default", LEASE, batch=2).run_once()

@@ -77,7 +77,7 @@ class TestDeadlines:
         assert cancel_overdue("default").total == 0
 
     @pytest.mark.parametrize(("column", "reason"), [("deadline", "deadline"), ("expires_at", "expired")])
-    def test_the_error_of_the_cancelled_run_gives_the_reason(self, db, column, reason):
+    def test_the_error_of_an_overdue_run_says_why_it_was_cancelled(self, db, column, reason):
         run = WorkflowFactory.create(status=Status.ENQUEUED, **{column: ago(1)})
         cancel_overdue("default")
         run.refresh_from_db()
@@ -156,7 +156,7 @@ class TestPruner:
         assert again.result() == 2
         assert not StepOutput.objects.exists()
 
-    def test_each_maintenance_pass_deletes_one_batch_and_skips_the_runs_that_are_kept(self, db):
+    def test_each_maintenance_pass_deletes_one_batch_of_runs_past_their_retention(self, db):
         for age in range(20, 10, -1):
             WorkflowFactory.create(completed_at=ago(age * DAY))
             WorkflowFactory.create(status=Status.ERROR, completed_at=ago(age * DAY))
@@ -212,9 +212,7 @@ class TestPruner:
         assert [left[bucket] for bucket in buckets] == [3, 1, 2, 1]
 
     @pytest.mark.parametrize("batch", [1, 3, 100])
-    def test_repeated_pruning_deletes_the_expired_start_times_of_all_rate_limits_and_then_stops(
-        self, db, monkeypatch, batch
-    ):
+    def test_expired_rate_limit_records_are_all_pruned_in_batches(self, db, monkeypatch, batch):
         monkeypatch.setattr(retention_module, "BUCKETS", 2)
         RateStart.objects.bulk_create(
             RateStart(bucket=limit_bucket(f"k{number % 5}"), started_at=ago(hours * 3600))

@@ -186,7 +186,7 @@ def test_a_worker_gives_others_time_to_renew_their_leases_after_system_sleep():
 
 
 @pytest.mark.slow
-def test_a_worker_presumed_dead_repeats_a_step_only_after_its_earlier_call_has_returned(worker):
+def test_a_worker_that_reclaims_its_own_run_does_not_execute_a_step_twice_concurrently(worker):
     events = []
     may_end = threading.Event()
 

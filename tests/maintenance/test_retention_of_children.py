@@ -52,7 +52,7 @@ def failed(drain):
     return run
 
 
-def test_a_failed_run_that_is_kept_can_be_retried_with_the_children_that_it_started(failed, drain):
+def test_a_failed_parent_can_still_be_retried_after_successful_runs_are_pruned(failed, drain):
     prune("SUCCESS")
     failed.retry()
     drain()
@@ -91,7 +91,7 @@ def test_children_from_before_continue_as_new_are_deleted_and_their_ids_are_not_
 
 
 @pytest.mark.parametrize("where", ["arguments", "message", "event", "own id"])
-def test_a_child_still_reachable_after_continue_as_new_is_kept(where):
+def test_a_child_is_kept_if_its_parent_still_knows_its_id_after_continue_as_new(where):
     wanted = 'order "ü"'
 
     @workflow

@@ -24,7 +24,7 @@ def test_releasing_a_run_resets_its_deadline_and_version_only_if_it_never_starte
     assert (unstarted.record.deadline, unstarted.record.app_version) == (deadline, None)
 
 
-def test_a_run_is_not_bound_to_a_version_that_lacks_its_code(settings):
+def test_a_run_does_not_get_the_app_version_of_a_worker_that_lacks_its_workflow(settings):
     run = enqueue_by_name("not.deployed.yet", options=Options(timeout=60))
     settings.DURABLE = {"APP_VERSION": "1"}
     drain()

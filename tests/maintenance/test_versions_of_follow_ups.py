@@ -53,7 +53,7 @@ def shop(settings):
     return SimpleNamespace(run=run, log=log, work=work)
 
 
-def test_undos_and_failure_handlers_are_left_to_a_live_worker_of_their_runs_app_version(shop):
+def test_undos_and_failure_handlers_use_the_original_app_version_if_it_has_a_live_worker(shop):
     ExecutorFactory.create(app_version="1")
     control.cancel(shop.run.id)
     shop.work("2")
@@ -74,7 +74,7 @@ def test_undos_and_failure_handlers_use_the_latest_app_version_if_their_own_has_
     assert shop.log == ["refund on 2", "close on 2"]
 
 
-def test_undos_and_failure_handlers_use_their_runs_app_version_if_its_worker_comes_back(shop):
+def test_undos_and_failure_handlers_use_the_original_app_version_if_its_worker_comes_back(shop):
     control.cancel(shop.run.id)
     shop.work("1")
     assert shop.log == ["refund on 1", "close on 1"]

@@ -56,7 +56,7 @@ def test_durable_limits_list_shows_a_table_of_limits_and_their_usage(in_use):
     ]
 
 
-def test_durable_limits_set_accepts_the_same_option_names_as_queues():
+def test_the_set_subcommand_accepts_concurrency_rate_limit_and_rate_period_options():
     said = durable_limits("set", "stripe", "--concurrency=3", "--rate-limit=100", "--rate-period=1m")
     assert said == "stripe: 3 running, 100 starts in 1 min\n"
 

@@ -72,7 +72,7 @@ def test_durable_runs_show_prints_the_steps_and_error_of_a_run(bill):
 def release_stock(): ...
 
 
-def test_show_lists_undo_and_failure_handler_runs_and_retry_skips_a_run_that_was_undone():
+def test_an_undone_run_is_shown_with_its_undo_and_failure_handler_and_cannot_be_retried():
     @step(undo=release_stock)
     def reserve_stock(): ...
 
@@ -142,7 +142,7 @@ def test_durable_runs_can_change_more_runs_than_fit_in_one_transaction(bill, mon
     assert command("cancel", "--queue", "default") == "5 cancelled\n"
 
 
-def test_a_run_that_raises_an_error_does_not_stop_the_others(bill, caplog):
+def test_a_bulk_cancel_that_fails_for_one_run_still_cancels_the_others(bill, caplog):
     with connection.cursor() as cursor:
         cursor.execute("ALTER TABLE durable_workflow_status ADD CHECK (id <> 'b' OR status <> 'CANCELLED')")
     for name in "abcde":
@@ -303,7 +303,7 @@ def test_durable_runs_filters_by_status_name_error_type_and_end_time(bill):
     assert command("retry", "--error", "ConnectionError") == "1 retried\n"
 
 
-def test_attribute_filters_match_any_value_of_one_name_and_require_all_different_names(bill):
+def test_filters_on_the_same_attribute_are_alternatives_and_different_attributes_must_all_match(bill):
     for name, shop in (("a", 1), ("b", 2), ("c", 3)):
         bill.using(id=name, attributes={"shop": shop, "paid": name == "a"}).enqueue(1)
     assert listed("--attribute", "shop=1", "--attribute", "shop=2") == ["a", "b"]
@@ -318,7 +318,7 @@ def test_retry_fails_if_all_its_ids_are_unknown_or_the_workflow_name_is_misspelt
     assert command("retry", "--name", "shop.bill") == "0 retried\n"
 
 
-def test_show_ends_the_traceback_of_a_failed_parent_run_at_the_line_in_its_workflow(bill):
+def test_the_traceback_shown_for_a_failed_parent_ends_in_its_workflow_code(bill):
     run = workflow(name="shop.parent")(lambda: bill.enqueue(9).result()).enqueue()
     drain()
     frames = [line for line in command("show", run.id).splitlines() if line.startswith("  File")]

@@ -77,7 +77,7 @@ def test_backfill_starts_only_occurrences_without_a_run():
     assert command("backfill", "nightly", "--since", "5d") == "0 started, 5 already existed\n"
 
 
-def test_a_schedule_that_the_code_no_longer_declares_is_marked():
+def test_the_list_marks_a_schedule_that_was_removed_from_the_code():
     Schedule.objects.update(code_owned=True, next_at=timezone.now())
     assert "not in code" in command("list")
     out = StringIO()

@@ -35,7 +35,9 @@ pytestmark = pytest.mark.django_db
         ("other={'a':1}", "{'a':1}", True),
     ],
 )
-def test_an_argument_is_parsed_by_its_type_annotation_or_warns_if_ambiguous(argument, value, warns):
+def test_durable_enqueue_parses_arguments_by_type_annotation_and_warns_about_ambiguous_ones(
+    argument, value, warns
+):
     @workflow(name="release")
     def release(text: str = "", optional: str | None = None, texts: list[str] | None = None, other=None): ...
 

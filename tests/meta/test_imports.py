@@ -23,7 +23,7 @@ def test_the_package_and_its_pytest_plugin_can_be_imported_without_settings(modu
     assert (done.returncode, done.stderr) == (0, "")
 
 
-def test_every_test_helper_is_mapped_to_a_module_and_can_be_imported():
+def test_every_public_test_helper_can_be_imported():
     from django_durable import testing
 
     assert sorted(name for names in testing.MODULES.values() for name in names) == sorted(testing.__all__)

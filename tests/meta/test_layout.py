@@ -18,7 +18,7 @@ def list_packages(folder):
     return {path.parent.name for path in folder.glob("*/*.py")}
 
 
-def test_the_top_level_has_only_configuration_and_tests_of_top_level_modules():
+def test_the_root_test_folder_has_only_configuration_and_tests_of_top_level_modules():
     allowed = CONFIGURATION | {f"test_{name}" for name in list_modules(SOURCE)}
     assert list_modules(TESTS) - allowed == set()
 

@@ -110,7 +110,7 @@ def test_every_statement_documents_its_indexes_locks_and_result():
     assert mute_statements(ROOT) == []
 
 
-def test_every_fragment_is_used_by_a_statement():
+def test_every_shared_sql_fragment_is_included_in_a_statement():
     assert loose_fragments(ROOT) == []
 
 
@@ -120,7 +120,7 @@ def test_no_statement_has_contradictory_planner_settings():
         assert not {"long-lived", "never prepared"} <= sql.load_planner(name), name
 
 
-def test_load_planner_returns_the_same_settings_for_a_statement_copied_under_a_new_name(monkeypatch):
+def test_a_statement_keeps_its_planner_settings_when_it_is_copied_under_a_new_name(monkeypatch):
     monkeypatch.setitem(sql.statements(), "copy", sql.statements()["update_outcomes"])
     assert sql.load_planner("copy") == {sql.PlannerSetting.NO_SORTS, sql.PlannerSetting.LONG_LIVED}
 

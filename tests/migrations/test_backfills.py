@@ -71,7 +71,7 @@ def migrate(*target):
     call_command("migrate", "testapp", *target, verbosity=0)
 
 
-def test_a_backfill_skipped_for_an_empty_table_is_not_required_after_rows_are_added():
+def test_require_backfill_passes_if_the_backfill_was_skipped_because_the_table_was_empty():
     migrate("0002")
     Ledger.objects.create()
     migrate()
@@ -141,7 +141,7 @@ def test_a_backfill_is_skipped_if_no_rows_match_its_condition(row, write_migrati
     assert not WorkflowStatus.objects.exists()
 
 
-def test_migrate_fails_if_a_required_backfills_run_was_deleted_and_rows_are_still_unfilled(
+def test_require_backfill_fails_if_the_backfill_run_was_deleted_before_it_filled_the_rows(
     row, write_migrations
 ):
     write_migrations(require=REQUIRE.replace(")", ", condition=Q(amount=0))"))
@@ -185,7 +185,7 @@ def migrate_package():
     return migrate_package
 
 
-def test_a_backfill_is_postponed_until_the_durable_tables_exist_and_is_still_required(row, migrate_package):
+def test_a_backfill_is_postponed_until_the_durable_tables_exist(row, migrate_package):
     for _ in range(2):
         with pytest.raises(CommandError, match="migrate durable"):
             migrate()
@@ -209,9 +209,7 @@ def test_start_backfill_and_require_backfill_cannot_be_squashed_together():
         call_command("squashmigrations", "testapp", "0002", "0003", interactive=False, verbosity=0)
 
 
-def test_squashing_start_and_require_backfill_by_hand_raises_an_error_naming_what_to_apply_first(
-    row, tmp_path
-):
+def test_a_squashed_migration_that_both_starts_and_requires_a_backfill_fails_with_instructions(row, tmp_path):
     replaces = '    replaces = [("testapp", "0002_start"), ("testapp", "0003_require")]'
     (tmp_path / "0002_both.py").write_text(SOURCE.format("0001_initial", f"{START}, {REQUIRE}") + replaces)
     with pytest.raises(CommandError, match="migrate testapp 0002_start"):

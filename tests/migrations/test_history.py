@@ -101,7 +101,7 @@ def test_a_migration_succeeds_once_the_transaction_in_its_way_has_ended(migrated
     assert process.wait() == 0, log.read_text()
 
 
-def test_migrate_copies_a_database_roles_existing_grants_to_new_tables(migrated):
+def test_migrate_extends_the_existing_privileges_of_a_role_to_new_tables(migrated):
     migrated.manage("migrate", "durable", "0016")
     role = f"{migrated.name}_application"
     with migrated.connect() as connection:
@@ -118,7 +118,7 @@ def test_migrate_copies_a_database_roles_existing_grants_to_new_tables(migrated)
             connection.execute(f"RESET ROLE; DROP OWNED BY {role}; DROP ROLE {role}")
 
 
-def test_an_upgrade_works_after_the_owners_default_schema_and_function_privileges_changed(migrated):
+def test_an_upgrade_works_after_the_default_schema_and_default_privileges_have_changed(migrated):
     """Since the installation, the owner has got a schema, and has taken new functions away from PUBLIC."""
     migrated.manage("migrate", "durable", "0026")
     with migrated.connect() as connection:

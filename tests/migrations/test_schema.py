@@ -40,7 +40,7 @@ def sequences() -> list[str]:
 
 
 @pytest.mark.parametrize("start", [PAST_32_BITS, PAST_JAVASCRIPT])
-def test_runs_work_with_sequence_values_beyond_32_bits_and_javascript_integers(start):
+def test_runs_work_with_very_large_sequence_values(start):
     for name in sequences():
         execute(f"ALTER SEQUENCE {name} RESTART WITH {start}")
     LimitFactory(key="rate", max_running=None, max_starts=100, window="1 hour")

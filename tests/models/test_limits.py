@@ -38,7 +38,7 @@ class TestKeyLimits:
         assert Limit.objects.clear("stripe") is False
         assert not Limit.objects.exists()
 
-    def test_limit_set_accepts_the_same_option_names_as_queues(self):
+    def test_setting_a_limit_accepts_concurrency_rate_limit_and_rate_period_as_aliases(self):
         Limit.objects.set("stripe", concurrency=3, rate_limit=100, rate_period=60)
         limit = Limit.objects.get()
         assert (limit.max_running, limit.max_starts, limit.window) == (3, 100, MINUTE)

@@ -125,7 +125,7 @@ def test_an_invalid_queue_setting_is_reported_with_its_key_and_creates_no_queue(
     assert Queue.objects.count() == 1
 
 
-def test_a_database_other_than_the_configured_one_gets_queues_from_migrate_but_not_from_flush(settings):
+def test_migrate_creates_queues_in_a_secondary_database_but_flush_does_not(settings):
     settings.DURABLE = {"DATABASE": "primary", "QUEUES": {"mail": {}}}
     emit_post_migrate_signal(verbosity=0, interactive=False, db="default")  # as flush does
     assert not Queue.objects.using("default").filter(name="mail").exists()

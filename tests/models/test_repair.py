@@ -101,7 +101,7 @@ def test_send_fails_on_a_primary_key_collision_instead_of_dropping_the_message_a
 
 
 @pytest.mark.parametrize("kind", ["queued", "waiting", "waiting without a slot", "delayed in order"])
-def test_a_lagging_sequence_is_repaired_even_behind_many_newer_runs(kind, collect, execute):
+def test_a_reset_sequence_is_repaired_even_after_many_more_runs_were_enqueued(kind, collect, execute):
     Queue.objects.update(waiting_holds_slot=kind == "waiting")
     execute("SELECT setval('durable_line_seq', 5000)")
     options = {"delay": 60, "limit_key": "account", "ordered": True} if kind == "delayed in order" else {}
@@ -114,7 +114,7 @@ def test_a_lagging_sequence_is_repaired_even_behind_many_newer_runs(kind, collec
     assert echo.enqueue().record.seq > 5001
 
 
-def test_a_lagging_sequence_is_detected_and_repaired_even_after_new_runs_were_enqueued_with_it(
+def test_a_reset_sequence_is_detected_and_repaired_even_after_more_ordered_runs_were_enqueued(
     restart_sequences, execute
 ):
     echo.enqueue()

@@ -201,7 +201,7 @@ def test_a_receiver_that_raises_on_suspending_or_deferring_a_run_does_not_block_
     assert statuses([sleeping.id, deferred.id]) == [Status.WAITING, Status.DELAYED]
 
 
-def test_a_run_is_delayed_and_suspended_later_if_a_receiver_raises_on_its_suspension(drain, ear):
+def test_suspending_a_run_is_retried_later_if_a_receiver_raises(drain, ear):
     @workflow(name="listens")
     def listens():
         return recv()

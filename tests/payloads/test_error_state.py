@@ -106,7 +106,7 @@ def test_an_error_containing_an_unserializable_object_keeps_its_message(error):
 
 
 @pytest.mark.parametrize("name", ["Authorization", "_cookies"])
-def test_a_stored_error_does_not_leak_a_credential_through_the_text_of_an_attached_object(name):
+def test_a_stored_error_omits_the_credentials_of_a_client_object_attached_to_it(name):
     error = ValueError("refused")
     error.client = Client(name, {"session": "hunter2"} if name == "_cookies" else "hunter2")
     assert "hunter2" not in json.dumps(json.loads(encode_error(error))["whole"])

@@ -42,7 +42,7 @@ def check_deploy():
 
 
 @pytest.mark.parametrize("place", ["argument", "result", "error", "message", "selection"])
-def test_a_run_that_refers_to_a_renamed_model_waits_for_the_renamed_models_setting(order, settings, place):
+def test_a_run_that_refers_to_a_renamed_model_waits_until_the_rename_is_configured(order, settings, place):
     refunds = []
 
     @step
@@ -117,7 +117,7 @@ def test_a_run_is_delayed_while_the_table_of_its_model_argument_is_missing(order
     assert run.result() == order.pk
 
 
-def test_a_failure_handler_that_loads_a_renamed_model_waits_for_the_renamed_models_setting(order, settings):
+def test_a_failure_handler_that_loads_a_renamed_model_waits_until_the_rename_is_configured(order, settings):
     handler = workflow(name="handler")(lambda run: run.arguments()["order"].pk)
     with before_the_rename(settings):
         run = workflow(name="buy", on_failure=handler)(lambda order: None).enqueue(order)
@@ -157,7 +157,7 @@ def test_an_instance_stays_linked_to_its_runs_after_its_model_is_renamed(order, 
     assert run.status == Status.CANCELLED
 
 
-def test_continue_as_new_with_another_instance_drops_the_link_to_the_renamed_model(order, settings):
+def test_continue_as_new_unlinks_the_run_from_its_old_instance_even_after_a_model_rename(order, settings):
     with before_the_rename(settings):
         run = workflow(name="visit", about="order")(lambda order: continue_as_new(recv())).enqueue(order)
     settings.DURABLE = {"RENAMED_MODELS": RENAMED}

@@ -78,7 +78,7 @@ def plain(error):
     ],
     ids=lambda error: type(error).__name__,
 )
-def test_an_error_is_restored_with_type_arguments_and_attributes(error):
+def test_a_restored_error_has_its_original_class_args_and_attributes(error):
     assert plain(again(error)) == plain(error)
 
 
@@ -174,7 +174,7 @@ def test_exit_exceptions_are_restored_with_their_own_type_in_a_workflow(error):
     assert (type(back), repr(back)) == (type(error), repr(error))
 
 
-def test_the_fail_exception_is_restored_as_step_failed_even_in_a_workflow():
+def test_an_exception_of_class_fail_is_restored_as_step_failed_even_in_a_workflow():
     assert type(restore(describe(Fail("enough")), in_body=True)) is StepFailed
 
 
@@ -195,7 +195,7 @@ def test_restoring_an_error_from_an_unloaded_module_gives_step_failed_without_im
 @pytest.mark.parametrize(
     "path", ["builtins:int", "os:system", "builtins:KeyboardInterrupt", "tests.payloads.broken:Gone", "x"]
 )
-def test_a_stored_error_type_that_is_not_an_exception_class_is_never_called(path):
+def test_restoring_an_error_refuses_to_instantiate_anything_but_an_exception_class(path):
     text = json.dumps({"type": path, "message": "m", "called": True, "args": "[]", "state": {}})
     assert type(restore(text)) is StepFailed
 
@@ -335,7 +335,7 @@ def test_an_oversized_exception_argument_is_truncated_and_named_in_a_note():
     assert "part of args[0] (list)" in back.__notes__[0]
 
 
-def test_the_note_on_a_restored_error_names_an_oversized_attribute_that_precedes_a_small_one():
+def test_an_oversized_exception_attribute_is_reported_even_if_a_small_one_follows_it():
     error = ValueError()
     error.large, error.small = [str(number) * 10**6 for number in range(200)], 1
     assert "large (list)" in again(error).__notes__[0]

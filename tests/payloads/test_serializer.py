@@ -184,7 +184,7 @@ def test_a_datetime_with_a_custom_tzinfo_class_is_rejected_with_a_hint_to_use_zo
     assert "zoneinfo" in error.hint
 
 
-def test_a_serialization_error_shows_dict_keys_in_its_path_without_calling_a_custom_repr():
+def test_a_serialization_error_displays_unusual_dict_keys_safely():
     class Key(stored.Quiet):
         pass
 
@@ -230,7 +230,7 @@ def test_a_value_nested_too_deeply_for_the_remaining_stack_is_refused():
     assert "nested too deeply" in str(from_below(sys.getrecursionlimit() - 400))
 
 
-def test_a_value_is_rejected_if_repeated_references_expand_it_beyond_the_item_limit(monkeypatch):
+def test_a_value_with_too_many_items_is_rejected_even_if_they_are_all_the_same_object(monkeypatch):
     monkeypatch.setattr("django_durable.payloads.values.MAX_VALUES", 20_000)
     tangle: list[object] = []
     for _ in range(60):
@@ -346,7 +346,7 @@ def test_a_serializer_error_identifies_the_serializer_and_the_argument(use):
     assert caught.value.where == "argument 'order'"
 
 
-def test_a_serializer_error_not_caused_by_one_argument_refers_to_all_arguments(use):
+def test_a_serializer_error_blames_the_arguments_as_a_whole_if_no_single_one_caused_it(use):
     class Whole(Foreign):
         def dumps(self, value, where):
             if isinstance(value, dict):
@@ -359,7 +359,7 @@ def test_a_serializer_error_not_caused_by_one_argument_refers_to_all_arguments(u
     assert caught.value.where == "the arguments"
 
 
-def test_decode_wraps_serializer_errors_in_payload_unreadable_except_for_connection_errors(use):
+def test_decode_raises_payload_unreadable_for_a_serializer_error_but_reraises_a_connection_error(use):
     use(Foreign(fault=ValueError("bad")))
     with pytest.raises(PayloadUnreadable, match="'foreign' failed"):
         decode("x", "foreign")
@@ -368,7 +368,7 @@ def test_decode_wraps_serializer_errors_in_payload_unreadable_except_for_connect
         decode("x", "foreign")
 
 
-def test_a_json_serializer_error_reports_its_location_as_value_by_default():
+def test_a_serialization_error_uses_a_generic_name_for_an_unnamed_value():
     with pytest.raises(NotSerializable) as caught:
         json_serializer.dumps(object())
     assert caught.value.where == "value"

@@ -100,13 +100,13 @@ def test_a_dataclass_that_is_also_a_dict_is_refused():
     assert "also a dict" in refusal(stored.Loaded())
 
 
-def test_the_error_path_includes_the_dataclass_field():
+def test_a_serialization_error_names_the_offending_dataclass_field():
     with pytest.raises(NotSerializable) as caught:
         write({"prices": [Money([1, object()])]})
     assert caught.value.path == "value['prices'][0].amount[1]"
 
 
-def test_the_error_path_includes_the_named_tuple_field():
+def test_a_serialization_error_names_the_offending_named_tuple_field():
     with pytest.raises(NotSerializable) as caught:
         write(Point(1, object()))
     assert caught.value.path == "value.y"
@@ -158,7 +158,7 @@ def test_a_combination_of_enum_flags_round_trips():
     ("tag", "kind"),
     [("enum", "Plain"), ("dataclass", "Plain"), ("namedtuple", "Plain"), ("namedtuple", "Colour")],
 )
-def test_decoding_fails_if_the_class_is_no_longer_of_the_stored_kind(tag, kind):
+def test_decoding_fails_if_a_stored_class_is_no_longer_a_dataclass_enum_or_named_tuple(tag, kind):
     assert "is no longer a" in unreadable(f'{{"$":"{tag}","v":["{HERE}:{kind}",{{}}]}}')
 
 

@@ -196,7 +196,7 @@ def test_an_error_whose_class_is_missing_is_restored_as_an_instance_of_all_its_b
     ],
     ids=["plain", "same class", "other class", "html", "row", "error"],
 )
-def test_the_admins_run_again_form_accepts_only_plain_values_or_those_of_the_original_run(
+def test_the_form_for_rerunning_a_workflow_accepts_only_plain_values_or_the_original_arguments(
     admin_client, value, is_accepted
 ):
     run = ignore.enqueue(Kind.CARD)

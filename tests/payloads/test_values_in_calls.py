@@ -98,7 +98,7 @@ DOORS = ["a step", "an event", "a message", "a stream", "a child", "the result"]
 
 @pytest.mark.parametrize("door", DOORS)
 @pytest.mark.parametrize("what", REFUSED)
-def test_an_unstorable_value_fails_the_run_once_with_not_serializable(drain, door, what):
+def test_an_unserializable_value_fails_the_run_without_a_retry(drain, door, what):
     calls = []
 
     @step(name="make")

@@ -41,19 +41,19 @@ class TestFinalPlan:
         planner.read(rows_of("a", "a", "b"), ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w1"])
 
-    def test_a_fair_plan_is_final_once_each_slot_has_a_row_with_a_different_limit_key(self):
+    def test_the_plan_for_a_fair_queue_is_final_once_every_slot_goes_to_a_different_limit_key(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read(rows_of("a", "a", "b"), ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w2"])
 
-    def test_a_fair_plan_that_picks_one_limit_key_twice_keeps_reading_to_find_an_idle_key(self):
+    def test_the_plan_for_a_fair_queue_is_not_final_while_all_its_rows_have_the_same_limit_key(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read(rows_of("a", "a"), ended=False)
         assert not planner.is_final
         planner.read([row(9, "b")], ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w9"])
 
-    def test_a_fair_plan_with_all_slots_filled_is_final_once_a_lower_priority_row_is_read(self):
+    def test_a_full_plan_for_a_fair_queue_is_final_once_a_lower_priority_row_is_read(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read([row(1, "a", rank=-1), row(2, "a", rank=-1), row(3, "a")], ended=False)
         assert planner.is_final
@@ -73,22 +73,22 @@ class TestFinalPlan:
 
 
 class TestExclusions:
-    def test_the_planner_skips_a_limit_key_with_no_capacity_left_from_its_first_query(self):
+    def test_a_limit_key_that_is_already_full_is_excluded_from_the_first_read(self):
         assert Planner(FreeCapacity(1, keys={"a": 0, "b": 1})).exclusions == (["a"], [], [])
 
-    def test_without_fairness_a_limit_key_that_the_plan_fills_is_excluded_from_later_reads(self):
+    def test_without_fairness_a_limit_key_is_no_longer_read_once_the_plan_uses_all_its_capacity(self):
         planner = Planner(FreeCapacity(3, keys={"a": 1}))
         planner.read(rows_of("a", "a"), ended=False)
         assert planner.exclusions.keys == ["a"]
 
-    def test_a_fair_plan_keeps_reading_a_limit_key_it_has_filled_in_case_another_partition_needs_it(self):
+    def test_a_fair_queue_gives_the_last_slot_of_a_limit_key_to_a_later_row_in_an_idle_partition(self):
         planner = Planner(FreeCapacity(3, keys={"k": 1}), fair=True, busy={"p:a": 1})
         planner.read([row(1, "k", "a")], ended=False)
         assert planner.exclusions.keys == []
         planner.read([row(2, "k", "b")], ended=True)
         assert planned(planner) == ["w2"]
 
-    def test_a_fair_plan_stops_reading_a_limit_key_once_it_has_enough_rows_with_that_key(self):
+    def test_with_fairness_a_limit_key_is_no_longer_read_once_the_plan_has_enough_of_its_rows(self):
         planner = Planner(FreeCapacity(3, keys={"k": 1}), fair=True, busy={"k:k": 1})
         planner.read(rows_of("k", "k"), ended=False)
         assert planner.exclusions == ([], [], ["k:k"])
@@ -98,7 +98,7 @@ class TestExclusions:
         planner.read([row(1), row(2, "k"), row(3, None, "a")], ended=False)
         assert (planned(planner), planner.exclusions.partitions) == (["w1", "w3"], [None, "a"])
 
-    def test_a_fair_plan_excludes_limit_keys_too_busy_to_be_picked_even_before_reading_their_rows(self):
+    def test_reads_of_a_fair_queue_exclude_limit_keys_that_are_too_busy_to_be_picked(self):
         planner = Planner(FreeCapacity(2), fair=True, busy={"k:a": 1, "k:b": 1, "k:unmet": 1, "k:far": 5})
         planner.read(rows_of("a", "b", "a"), ended=False)
         assert not planner.is_final
@@ -113,7 +113,7 @@ class TestExclusions:
         planner.read([row(-1, "a"), *rows_of("b", "c")], ended=False)
         assert (planner.is_final, planned(planner), planner.passes) == (True, ["w-1", "w0"], 2)
 
-    def test_a_read_requested_before_a_limit_key_gained_capacity_does_not_advance_the_cursor(self):
+    def test_the_queue_is_read_again_from_the_start_if_a_limit_key_regains_capacity_during_a_read(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read([row(5, "b")], ended=False)
         assert planner.request_cursor() == (0, 5)
@@ -124,7 +124,7 @@ class TestExclusions:
 
 
 class TestLocking:
-    def test_a_locked_row_counts_toward_its_limit_and_a_later_row_gets_the_slot(self):
+    def test_a_row_locked_by_another_claim_is_skipped_but_counts_toward_its_limit(self):
         planner = Planner(FreeCapacity(1, keys={"a": 2}))
         planner.read(rows_of("a", "a", "a", "b"), ended=True)
         planner.held(["w0"])
@@ -145,7 +145,7 @@ class TestLocking:
         planner.read(rows_of("a", "b"), ended=True)
         assert planned(planner) == ["w1"]
 
-    def test_deleting_an_unplanned_row_does_not_change_the_plan(self):
+    def test_deleting_a_row_outside_the_plan_does_not_change_the_plan(self):
         planner = Planner(FreeCapacity(1, keys={"a": 0}))
         planner.read(rows_of("a", "b"), ended=True)
         planner.gone(["w0", "w9"])
@@ -158,7 +158,7 @@ class TestLocking:
         planner.taken(["w0"])
         assert (planned(planner), planner.to_lock) == (["w0", "w1"], ["w1"])
 
-    def test_a_picked_row_is_dropped_if_a_deletion_lets_an_earlier_row_use_its_limit_key(self):
+    def test_the_plan_is_recomputed_in_queue_order_after_one_of_its_rows_is_deleted(self):
         planner = Planner(FreeCapacity(3, keys={"j": 1}, partition=PartitionCapacity(1)))
         planner.read([row(1, "k", "a"), row(2, "j", "a"), row(3, "j", "b")], ended=True)
         assert planned(planner) == ["w1", "w3"]
@@ -166,7 +166,7 @@ class TestLocking:
         planner.gone(["w1"])
         assert planned(planner) == ["w2"]
 
-    def test_a_row_locked_by_another_claim_makes_the_planner_read_excluded_limit_keys_again(self):
+    def test_skipped_rows_are_read_again_if_another_claim_has_locked_a_planned_row(self):
         planner = Planner(FreeCapacity(2), fair=True, busy={"k:a": 0, "k:b": 1})
         planner.read([row(1, "a"), row(2, "b")], ended=False)
         assert set(planner.exclusions.groups) >= {"k:a", "k:b"}
@@ -184,19 +184,19 @@ class TestGroupListing:
         planner.directory({"k:a": (0, 1), "k:b": (0, 2)}, complete=True)
         assert (planner.is_final, planner.request_groups()) == (True, [])
 
-    def test_a_partial_listing_of_the_queues_limit_keys_does_not_make_the_plan_final(self):
+    def test_a_plan_is_not_final_while_the_list_of_limit_keys_is_incomplete(self):
         planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
         planner.directory({"k:a": (0, 1)}, complete=False)
         assert not planner.is_final
         planner.directory({"k:b": (0, 2)}, complete=True)
         assert planner.is_final
 
-    def test_a_plan_is_final_if_a_complete_listing_shows_that_the_queue_is_empty(self):
+    def test_a_plan_is_final_once_the_queue_is_known_to_be_empty(self):
         planner = Planner(FreeCapacity(5))
         planner.directory({}, complete=True)
         assert planner.is_final
 
-    def test_a_fair_plan_is_final_once_a_complete_listing_shows_that_no_limit_key_is_idle(self):
+    def test_the_plan_for_a_fair_queue_is_final_once_all_limit_keys_are_known_to_be_equally_busy(self):
         keys = [f"t{number}" for number in range(400)]
         planner = Planner(FreeCapacity(20), fair=True, busy={f"k:{key}": 1 for key in keys})
         planner.read(rows_of(*keys[:80]), ended=False)
@@ -204,7 +204,7 @@ class TestGroupListing:
         planner.directory({f"k:{key}": (0, line) for line, key in enumerate(keys)}, complete=True)
         assert (planner.is_final, len(planner.plan)) == (True, 20)
 
-    def test_the_planner_reads_only_limit_keys_that_it_could_still_pick_starting_with_the_least_busy(self):
+    def test_the_planner_reads_the_least_busy_limit_key_first_and_skips_keys_that_are_too_busy(self):
         planner = Planner(FreeCapacity(3), fair=True, busy={"k:b": 1, "k:c": 2, "k:d": 3})
         planner.read(rows_of("a", "a", "a", "a"), ended=False)
         places: dict[str, Position] = {
@@ -226,7 +226,7 @@ class TestGroupListing:
         planner.read_group("", [row(3)], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w1", "w2", "w3"])
 
-    def test_a_read_requested_before_a_limit_key_gained_capacity_does_not_advance_a_partitions_cursor(self):
+    def test_a_partition_is_read_again_from_the_start_if_a_limit_key_regains_capacity_during_a_read(self):
         planner = Planner(FreeCapacity(2, keys={"k": 0}))
         planner.directory({"p:a": (0, 1)}, complete=True)
         seek = planner.request_groups()[0]
@@ -241,7 +241,7 @@ class TestGroupListing:
         with pytest.raises(ValueError, match="'k:a' was read on its own"):
             Planner(FreeCapacity(1)).read_group("k:a", [], ended=True)
 
-    def test_a_partitions_skipped_rows_are_read_again_when_an_excluded_limit_key_gains_capacity(self):
+    def test_a_partition_is_read_again_when_a_full_limit_key_regains_capacity(self):
         """The key was left out of windows far behind the group, and of the group from its own place on."""
         planner = Planner(FreeCapacity(4, queue=2), fair=True, busy={"p:a": 1, "p:b": 1, "p:c": 1})
         planner.read([row(1, None, "b"), row(2, None, "c")], ended=False)
@@ -290,7 +290,7 @@ class TestStoppedBy:
         assert planner.stopped_by.limit_keys == ("a",)
         assert not planner.stopped_by.queue_ended
 
-    def test_the_queue_is_not_reported_as_exhausted_if_rows_were_excluded(self):
+    def test_the_end_of_the_queue_is_not_reported_if_a_full_limit_key_was_skipped(self):
         planner = Planner(FreeCapacity(9, keys={"a": 0}))
         planner.read([], ended=True)
         assert (planner.is_final, planner.request_cursor(), planner.stopped_by.queue_ended) == (

@@ -20,6 +20,6 @@ NOTHING = StoppedBy(queue_ended=False, slots=False, queue=False, partitions=(), 
         ({"limit_keys": tuple("abcdefg")}, "limit keys 'a', 'b', 'c', 'd', 'e' and 2 more"),
     ],
 )
-def test_the_description_names_the_limits_that_stopped_a_claim(stopped, words):
+def test_the_limits_that_stopped_a_claim_are_described_in_words(stopped, words):
     assert NAMED == 5
     assert NOTHING._replace(**stopped).in_words == words

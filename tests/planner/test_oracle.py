@@ -31,7 +31,7 @@ def test_fair_order_prefers_the_limit_key_with_the_fewest_active_runs():
     assert oracle.rank(rows, FreeCapacity(3), {"k:c": 1}, fair=True) == ["a0", "b2", "a1"]
 
 
-def test_a_pick_at_one_priority_does_not_affect_fairness_at_another():
+def test_fairness_is_computed_separately_for_each_priority():
     rows = line(("a", -1), ("a", 0), ("b", 0))
     assert oracle.rank(rows, FreeCapacity(2), {}, fair=True) == ["a0", "a1"]
 
@@ -41,7 +41,7 @@ def test_fair_order_counts_a_partition_and_a_limit_key_with_the_same_name_separa
     assert oracle.rank(rows, FreeCapacity(1), {"p:a": 1}, fair=True) == ["k"]
 
 
-def test_a_locked_row_uses_global_capacity_but_not_worker_capacity():
+def test_a_row_locked_by_another_claim_counts_toward_global_limits_but_not_per_worker_limits():
     rows = [Candidate(f"w{at}", 0, at, "p") for at in range(4)]
     capacity = FreeCapacity(2, queue=3, partition=PartitionCapacity(fleet=3, worker=2))
     assert oracle.rank(rows, capacity, {}, fair=False, held={"w0"}) == ["w1", "w2"]

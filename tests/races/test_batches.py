@@ -165,7 +165,7 @@ def test_a_child_id_collision_replays_the_workflow_and_starts_no_child_twice(ben
     assert [control.handle(child).result() for child in expected] == ["first", *expected[:2]]
 
 
-def test_a_child_id_collision_does_not_repeat_the_previous_step(bench):
+def test_the_previous_step_is_not_repeated_if_the_id_of_a_new_child_run_is_already_taken(bench):
     calls = []
 
     @step
@@ -230,7 +230,7 @@ def test_starting_a_child_and_suspending_for_its_result_is_one_round_trip(bench,
 
 
 @pytest.mark.parametrize("order", [("w", "sender"), ("sender", "w")], ids=" ".join)
-def test_a_message_is_received_if_it_is_written_together_with_the_recipients_suspension(bench, order):
+def test_a_message_is_received_even_if_its_recipient_is_suspended_in_the_same_batch(bench, order):
     runs = {"w": bench.claim(lambda: recv()), "sender": bench.claim(lambda: send("w", "hello"), "sender")}
     for run_id in order:
         bench.execute(runs[run_id], writes=2 if run_id == "w" else 1)
@@ -289,7 +289,7 @@ def test_recv_after_send_suspends_the_run_if_no_reply_has_come_and_resumes_when_
     assert continue_run() == Completed("2")
 
 
-def test_a_send_to_a_locked_run_delays_only_the_sender_and_wakes_the_recipient_after_the_unlock(race, bench):
+def test_a_message_to_a_locked_run_is_delivered_later_without_blocking_other_runs(race, bench):
     execute_claimed(bench.claim(lambda: recv()))
     with race.holding(lock, "w"):
         bench.start(lambda: send("w", "hello"), "sender")
@@ -303,7 +303,7 @@ def test_a_send_to_a_locked_run_delays_only_the_sender_and_wakes_the_recipient_a
 @pytest.mark.parametrize(
     "wait", [lambda run: run.result(), lambda run: get_event(run, "stage")], ids=["result", "event"]
 )
-def test_waiting_for_a_locked_run_delays_only_the_waiter_which_is_still_woken_later(race, bench, wait):
+def test_a_run_can_wait_for_a_locked_run_without_blocking_other_runs(race, bench, wait):
     awaited = bench.claim(lambda: set_event("stage", 1) or 1, "awaited")
     handle = control.handle("awaited")
     with race.holding(lock, "awaited"):
@@ -330,9 +330,7 @@ def test_a_run_is_not_suspended_while_a_message_to_it_is_uncommitted(race, bench
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_a_send_blocked_by_an_uncommitted_duplicate_does_not_delay_the_writes_of_other_runs(
-    race, bench, commits
-):
+def test_sending_a_duplicate_of_an_uncommitted_message_does_not_block_other_runs(race, bench, commits):
     running("receiver")
     with race.holding(send, "receiver", "view", idempotency_key="once", commits=commits):
         bench.start(lambda: send("receiver", "body", idempotency_key="once"))
@@ -374,7 +372,7 @@ def test_recv_consumes_only_one_message_if_its_query_is_resent_after_a_lost_data
     assert Message.objects.exclude(consumed_step=None).count() == 1
 
 
-def test_a_run_whose_suspension_is_repeated_after_a_lost_response_is_still_woken(bench):
+def test_a_run_can_be_woken_even_if_the_query_that_suspended_it_was_sent_twice(bench):
     bench.start(lambda: recv(), writes=2)
     bench.write_and_lose_response()
     bench.write_until_ended("w")
@@ -382,7 +380,7 @@ def test_a_run_whose_suspension_is_repeated_after_a_lost_response_is_still_woken
     assert continue_run() == Completed('"hello"')
 
 
-def test_the_outcomes_of_several_runs_share_one_transaction_with_a_signal_receivers_writes(bench, listen):
+def test_a_signal_receiver_writes_in_the_same_transaction_as_a_batch_of_run_outcomes(bench, listen):
     for run_id in "abc":
         bench.start(lambda: None, run_id)
     listen(lambda run, **_: Ledger.objects.create(run_id=run.id, step="settled"))
@@ -413,7 +411,7 @@ def test_an_error_in_a_signal_receivers_on_commit_callback_affects_no_other_run(
 
 
 @pytest.mark.parametrize("waker", ["message", "result", "child"])
-def test_a_worker_needs_no_notification_to_claim_a_run_that_its_own_writes_woke_or_enqueued(bench, waker):
+def test_a_worker_that_wakes_or_enqueues_a_run_claims_it_without_waiting_for_a_notification(bench, waker):
     wake, wait = {
         "message": (lambda: send("waiter", "hello"), lambda: recv()),
         "result": (lambda: None, lambda: gather("w")),

@@ -19,7 +19,7 @@ LEFT_IN = {
 
 
 @pytest.mark.parametrize("how", ENDINGS)
-def test_an_outcome_blocked_by_a_concurrent_cancel_is_rejected(race, how):
+def test_the_outcome_of_a_run_is_rejected_if_a_concurrent_cancel_commits_first(race, how):
     run = running()
     with race.holding(cancel):
         late = race.blocked(end, run, how)
@@ -28,7 +28,7 @@ def test_an_outcome_blocked_by_a_concurrent_cancel_is_rejected(race, how):
 
 
 @pytest.mark.parametrize("how", ENDINGS)
-def test_an_outcome_blocked_by_a_cancel_is_written_if_the_cancel_rolls_back(race, how):
+def test_the_outcome_of_a_run_is_written_if_a_concurrent_cancel_rolls_back(race, how):
     run = running()
     with race.holding(cancel, commits=False):
         late = race.blocked(end, run, how)
@@ -37,7 +37,7 @@ def test_an_outcome_blocked_by_a_cancel_is_written_if_the_cancel_rolls_back(race
 
 
 @pytest.mark.parametrize("how", ["complete", "fail", "cancel"])
-def test_a_cancel_blocked_by_a_final_outcome_is_rejected(race, how):
+def test_a_cancel_is_rejected_if_the_run_finishes_first(race, how):
     run = running()
     with race.holding(end, run, how):
         late = race.blocked(cancel)
@@ -55,7 +55,7 @@ def test_a_cancel_blocked_by_another_write_succeeds_if_the_run_is_still_cancella
     assert status() == Status.CANCELLED
 
 
-def test_a_cancel_blocked_by_an_outcome_succeeds_if_the_outcome_rolls_back(race):
+def test_a_cancel_succeeds_if_the_transaction_that_finishes_the_run_rolls_back(race):
     run = running()
     with race.holding(end, run, "complete", commits=False):
         late = race.blocked(cancel)

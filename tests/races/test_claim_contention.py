@@ -78,11 +78,11 @@ def test_after_contention_a_claim_waits_for_the_other_worker_and_takes_the_remai
     assert not taken & before
 
 
-def test_a_claim_without_earlier_contention_does_not_wait(peer):
+def test_the_first_claim_of_a_worker_does_not_wait_for_a_concurrent_claim(peer):
     assert ids(Claimer(uuid4(), "default").claim(HERE, 1)) == ["w1"]
 
 
-def test_a_claim_waits_for_a_stalled_worker_once_and_then_skips_it(peer, monkeypatch):
+def test_a_worker_waits_only_once_for_the_stalled_claim_of_another_worker(peer, monkeypatch):
     monkeypatch.setattr(claimer_module, "PEER_TIMEOUT", 0.02)
     claimer = after_meeting(LOCK_LIMIT, "k")
     assert ids(claimer.claim(HERE, 1)) == ["w1"]
@@ -91,13 +91,13 @@ def test_a_claim_waits_for_a_stalled_worker_once_and_then_skips_it(peer, monkeyp
     assert ids(claimer.claim(HERE, 1)) == ["w2"]
 
 
-def test_a_claim_with_woken_runs_does_not_wait_for_other_workers(peer):
+def test_a_claim_that_has_taken_a_woken_run_does_not_wait_for_a_concurrent_claim(peer):
     claimer = after_meeting(LOCK_LIMIT, "k")
     woken = WorkflowFactory.create(queue=HERE, status=Status.WAITING, wake_at=Now())
     assert ids(claimer.claim(HERE, 2)) == [woken.id, "w1"]
 
 
-def test_waiting_for_other_workers_claims_does_not_change_the_transactions_lock_timeout(transactional_db):
+def test_waiting_for_a_concurrent_claim_leaves_lock_timeout_unchanged(transactional_db):
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SET LOCAL lock_timeout = '7s'")
         wait_for_peers()
@@ -105,7 +105,7 @@ def test_waiting_for_other_workers_claims_does_not_change_the_transactions_lock_
         assert cursor.fetchone()[0] == "7s"
 
 
-def test_a_claim_raises_lock_errors_that_do_not_come_from_waiting_for_another_worker(monkeypatch):
+def test_a_claim_does_not_swallow_unrelated_lock_errors(monkeypatch):
     line("k", queue="there", first=9)
     QueueFactory(name="there")
     claimer = Claimer(uuid4(), "default")

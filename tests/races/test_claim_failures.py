@@ -98,7 +98,7 @@ def by_sql() -> None:
 
 
 @pytest.mark.parametrize("fail", [by_orm, by_sql])
-def test_a_receiver_that_swallows_a_database_error_undoes_the_claim_of_that_run(claimer, fail, caplog):
+def test_claiming_a_run_is_rolled_back_if_a_signal_receiver_swallows_a_database_error(claimer, fail, caplog):
     QueueFactory(name=HERE)
     LimitFactory(key="taken", max_running=1)
 

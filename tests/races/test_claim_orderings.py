@@ -51,7 +51,7 @@ def stage(transactional_db) -> Iterator[Stage]:
     stage.close()
 
 
-def test_a_concurrent_claim_between_counting_and_locking_does_not_exceed_a_limit(stage):
+def test_a_claim_rechecks_a_concurrency_limit_after_locking_it(stage):
     QueueFactory(name=HERE)
     LimitFactory(key="k", max_running=2)
     line("k", "k", "k", "k")
@@ -76,7 +76,7 @@ def test_rate_limit_usage_is_recounted_after_locking(stage):
 
 
 @pytest.mark.parametrize("limit", [{"max_running": 2}, {"max_starts": 2, "per": 60}], ids=str)
-def test_usage_of_a_pattern_limit_is_recounted_after_locking(stage, limit):
+def test_a_claim_rechecks_a_pattern_limit_after_locking_it(stage, limit):
     QueueFactory(name=HERE)
     Limit.objects.set("k:*", pattern=True, **limit)
     line(*["k:1"] * 4)
@@ -99,7 +99,7 @@ def test_a_rate_limit_added_during_a_claim_counts_the_runs_of_that_claim(stage):
 
 
 @pytest.mark.parametrize("gets_a_row", [False, True])
-def test_a_claim_under_a_pattern_limit_locks_only_its_own_key_across_queues(stage, gets_a_row):
+def test_a_claim_locks_one_key_of_a_pattern_limit_without_blocking_the_other_keys(stage, gets_a_row):
     QueueFactory(name=HERE), QueueFactory(name="other")
     Limit.objects.set("k:*", max_running=1, pattern=True)
     line("k:1")
@@ -145,7 +145,7 @@ def test_a_deleted_queue_is_not_mistaken_for_a_locked_one():
     assert not claimer.claim(HERE, 1).peer_at_work
 
 
-def test_locking_a_queues_row_does_not_block_claims_if_it_has_only_per_worker_limits():
+def test_a_queue_with_only_per_worker_limits_allows_claims_while_its_row_is_locked():
     QueueFactory(name=HERE, fair=True, worker_concurrency=2)
     line(None, None, None)
     with held(LOCK_QUEUE, HERE):

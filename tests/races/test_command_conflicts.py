@@ -31,7 +31,7 @@ def let_others_be_given_up():
     ],
     ids=["cancel", "resume", "set_priority", "set_delay"],
 )
-def test_a_control_call_that_is_the_victim_of_a_deadlock_is_retried(race, verb):
+def test_a_command_on_several_runs_is_retried_after_a_deadlock(race, verb):
     first, second = (WorkflowFactory.create(status=Status.ENQUEUED, id=name).id for name in "ab")
     rival, ours = race.side(), race.side()
     rival.begin()

@@ -53,7 +53,7 @@ def found(run):
 
 @pytest.mark.parametrize("status", Status)
 @pytest.mark.parametrize("first", VERBS)
-def test_two_concurrent_control_calls_act_as_if_one_ran_after_the_other(race, first, status):
+def test_two_concurrent_commands_on_a_run_act_as_if_one_ran_after_the_other(race, first, status):
     ahead, behind = race.side(), race.side()
     for second in VERBS:
         run = WorkflowFactory.create(status=status).id

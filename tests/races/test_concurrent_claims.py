@@ -118,7 +118,7 @@ def test_concurrent_claims_take_each_run_exactly_once(race):
     assert sorted(taken) == sorted(handle.id for handle in handles)
 
 
-def test_a_pause_stops_claims_only_after_it_commits(race):
+def test_pausing_a_queue_stops_claims_only_after_the_transaction_commits(race):
     echo.enqueue_many([((), {})] * 2)
     with race.holding(Queue.objects.filter(name="default").pause):
         assert len(race.side().do(claim, slots=1)) == 1

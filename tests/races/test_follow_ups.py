@@ -25,7 +25,7 @@ def store_undo(run):
     write(Change(run.fence, "insert_undo", {**texts, "step": 1, "headers": headers}))
 
 
-def test_a_cancel_blocked_while_an_undo_is_registered_still_enqueues_the_undo(race):
+def test_cancelling_a_run_enqueues_an_undo_that_was_registered_concurrently(race):
     run = running()
     with race.holding(store_undo, run):
         late = race.blocked(cancel)
@@ -46,7 +46,7 @@ def test_an_undo_is_not_registered_if_a_concurrent_cancel_commits_first(race):
 
 
 @pytest.mark.parametrize(("how", "verb"), [("fail", control.retry), ("cancel", control.resume)])
-def test_a_restart_is_rejected_if_the_run_concurrently_ends_and_starts_its_undo(race, how, verb):
+def test_retry_and_resume_are_rejected_if_a_concurrent_transaction_starts_undoing_the_run(race, how, verb):
     run = running()
     store_undo(run)
     with race.holding(end, run, how):

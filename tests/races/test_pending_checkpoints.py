@@ -148,7 +148,7 @@ def test_the_last_checkpoint_and_the_outcome_are_one_transaction(slot, django_as
     assert (slot.told, status(), steps()) == ([True], Status.SUCCESS, [1])
 
 
-def test_an_execution_superseded_before_its_last_step_and_outcome_are_written_writes_neither(slot):
+def test_an_unwritten_checkpoint_and_outcome_are_discarded_if_another_worker_takes_over_the_run(slot):
     slot.begin(lambda: plain())
     slot.await_writes(2)
     take_over()
@@ -164,7 +164,7 @@ def test_a_run_cancelled_before_its_last_step_and_outcome_are_written_stays_canc
     assert (slot.told, status(), steps()) == ([False], Status.CANCELLED, [])
 
 
-def test_a_workflow_cannot_run_steps_after_another_worker_takes_over_even_if_it_catches_the_error(slot):
+def test_a_workflow_that_catches_every_exception_runs_no_steps_after_another_worker_takes_over(slot):
     ran: list[int] = []
     raised: list[BaseException] = []
     called = threading.Event()
@@ -225,7 +225,7 @@ def test_a_run_fails_if_its_last_step_result_cannot_be_stored(slot):
     assert "a fault made for a test" in str(decode_error(error))
 
 
-def test_a_workflow_cannot_continue_after_a_value_that_could_not_be_stored(slot):
+def test_a_run_fails_if_a_step_result_cannot_be_stored_even_if_the_workflow_catches_the_error(slot):
     def body() -> str:
         for number in range(3):
             try:
@@ -302,7 +302,7 @@ async def _steps() -> list[int]:
     return [number async for number in StepOutput.objects.order_by("step").values_list("step", flat=True)]
 
 
-def test_a_forked_process_exits_instead_of_waiting_for_an_unwritten_checkpoint(slot):
+def test_a_process_created_by_os_fork_in_a_workflow_exits_at_the_next_step_instead_of_hanging(slot):
     def body() -> int:
         plain()
         child = os.fork()

@@ -149,7 +149,7 @@ def test_a_later_checkpoint_does_not_overtake_one_that_waits_for_a_lock(race, de
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_writes_waiting_for_a_row_lock_are_refused_if_another_worker_takes_over_the_run(race, desk, commits):
+def test_pending_writes_to_a_locked_run_are_rejected_if_another_worker_takes_it_over(race, desk, commits):
     run, also = running("w"), running("also")
 
     def take_over() -> None:

@@ -56,7 +56,7 @@ def test_an_outcome_blocked_by_a_concurrent_recovery_is_rejected(race, how):
     assert status() == Status.ENQUEUED
 
 
-def test_a_run_that_was_claimed_again_is_not_recovered_for_its_first_owner(race):
+def test_recovering_a_dead_worker_twice_does_not_affect_a_run_that_was_claimed_in_between(race):
     first = running()
     lost = owner(first)
     with race.holding(recover, lost):

@@ -100,7 +100,7 @@ def test_start_leaves_the_run_queued_if_its_queue_or_limit_changes_before_the_co
     assert run.status == Status.ENQUEUED
 
 
-def test_start_keeps_an_executor_row_only_while_its_run_executes():
+def test_start_registers_the_calling_process_in_the_database_only_while_the_run_executes():
     held, go = threading.Event(), threading.Event()
 
     @step
@@ -158,7 +158,7 @@ def frozen():
     frozen.end()
 
 
-def test_start_creates_a_new_executor_row_if_its_process_was_wrongly_declared_dead(frozen, caplog):
+def test_start_still_works_after_the_calling_process_was_wrongly_declared_dead(frozen, caplog):
     @step
     def owner():
         return WorkflowStatus.objects.get(pk=workflow_id()).executor_id
@@ -177,7 +177,7 @@ def test_start_creates_a_new_executor_row_if_its_process_was_wrongly_declared_de
     assert not Executor.objects.exists()
 
 
-def test_a_process_that_called_start_registers_a_new_executor_if_its_lease_was_lost(frozen):
+def test_a_process_that_called_start_registers_again_after_losing_its_lease(frozen):
     frozen.process._renew_at = 0.0
     frozen.process.tick()
     assert Executor.objects.get().id == frozen.process._heartbeat.executor != frozen.lost
@@ -185,9 +185,7 @@ def test_a_process_that_called_start_registers_a_new_executor_if_its_lease_was_l
     assert not Executor.objects.exists()
 
 
-def test_start_forgets_its_executor_after_the_run_even_if_the_executor_row_cannot_be_deleted(
-    monkeypatch, caplog
-):
+def test_start_logs_the_error_and_cleans_up_if_it_cannot_unregister_the_calling_process(monkeypatch, caplog):
     @declare
     def returns():
         return 1
@@ -229,7 +227,7 @@ def test_a_replay_after_an_outage_gets_the_original_arguments_even_if_the_workfl
     assert cuts == [1]
 
 
-def test_an_execution_that_crashes_is_logged_and_its_run_is_deferred_for_a_worker(caplog, monkeypatch):
+def test_start_logs_an_internal_crash_and_leaves_the_run_to_a_worker(caplog, monkeypatch):
     @declare
     def returns():
         return 1
@@ -243,7 +241,7 @@ def test_an_execution_that_crashes_is_logged_and_its_run_is_deferred_for_a_worke
 
 
 @pytest.mark.parametrize("limits", [{"concurrency": 1}, {"worker_concurrency": 2}])
-def test_start_rejects_a_delay_a_missing_queue_and_a_queue_or_key_that_has_limits(limits):
+def test_start_rejects_delays_unknown_queues_and_runs_that_are_subject_to_a_limit(limits):
     Queue.objects.create(name="tight", **limits)
     Limit.objects.create(key="limited", max_running=1)
     for options in ({"queue": "tight"}, {"queue": "not there"}, {"limit_key": "limited"}, {"delay": 1}):

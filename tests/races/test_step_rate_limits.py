@@ -51,7 +51,7 @@ def test_a_claim_skips_a_limit_key_that_a_step_has_locked(sides):
     assert (ids(claims), claims.peer_at_work, ids(claim())) == ([], True, [])
 
 
-def test_unblocking_a_limit_key_wakes_a_run_that_suspends_before_that_transaction_commits(race, monkeypatch):
+def test_unpausing_a_limit_key_wakes_a_run_that_was_suspended_concurrently(race, monkeypatch):
     call = step(name="call", limit_key="k")(lambda: None)
     run = workflow(name="test.held")(lambda: call()).enqueue()
     Limit.objects.hold("k", 3600)
@@ -71,7 +71,7 @@ def test_unblocking_a_limit_key_wakes_a_run_that_suspends_before_that_transactio
     assert run.status == "SUCCESS"
 
 
-def test_a_step_does_not_deadlock_with_a_transaction_that_unblocks_its_limit_key_and_sets_a_rate(sides):
+def test_a_step_does_not_deadlock_with_a_transaction_that_unpauses_and_edits_its_limit(sides):
     first, second = sides
     Limit.objects.hold("k:1", 3600)
     first.begin()

@@ -112,7 +112,7 @@ def but_its_place(row):
 
 @pytest.mark.parametrize("how", SUPERSEDED)
 @pytest.mark.parametrize("call", CALLS)
-def test_a_superseded_execution_changes_nothing(world, how, call):
+def test_a_workflow_changes_nothing_after_its_worker_has_lost_ownership_of_the_run(world, how, call):
     seen = []
 
     def body():

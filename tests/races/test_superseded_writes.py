@@ -101,7 +101,7 @@ SUPERSEDED = [
 
 
 @pytest.mark.parametrize("superseded", SUPERSEDED, ids=lambda way: way.__name__)
-def test_every_write_of_a_superseded_execution_is_rejected_without_effect(race, superseded):
+def test_every_write_is_rejected_after_a_worker_has_lost_ownership_of_the_run(race, superseded):
     zombie, other = race.side(), race.side()
     for write in WRITES:
         run = zombie.do(running, write, write)

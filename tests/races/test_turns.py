@@ -49,7 +49,7 @@ def test_an_ordered_run_starts_even_if_its_predecessor_ended_before_the_enqueue_
     claim_only(second)
 
 
-def test_cancelling_an_ordered_run_unblocks_a_successor_that_the_cancelling_transaction_cannot_see(race):
+def test_cancelling_an_ordered_run_unblocks_the_next_one_even_if_it_was_enqueued_concurrently(race):
     first, canceller = ordered.using(delay=60).enqueue(), race.side()
     assert claim() == []
     canceller.begin()
@@ -73,7 +73,7 @@ def test_transactions_that_enqueue_ordered_runs_for_two_keys_in_opposite_orders_
     assert sorted(run.limit_key for run in claim()) == ["a", "b"]
 
 
-def test_an_ordered_run_that_commits_late_waits_for_the_run_already_started(race):
+def test_ordered_runs_do_not_overlap_if_their_enqueues_commit_out_of_order(race):
     passer = race.side()
     with race.holding(ordered.enqueue) as late:
         early = ordered.enqueue()
@@ -96,7 +96,7 @@ def test_a_locked_ordered_run_starts_later_without_blocking_other_keys(race):
     claim_only(first)
 
 
-def test_a_queued_run_does_not_start_until_an_enqueue_merged_into_it_commits(race):
+def test_a_queued_run_does_not_start_while_a_duplicate_enqueue_is_updating_its_arguments(race):
     queued = follow.enqueue(2)
     pass_turns("default")
     enqueue_delayed("default")
@@ -114,7 +114,7 @@ def test_a_queued_run_does_not_start_until_an_enqueue_merged_into_it_commits(rac
     ("age", "delay", "is_behind", "starts"),
     [(10, None, False, True), (-60, None, False, False), (10, 600, False, False), (10, None, True, False)],
 )
-def test_overlapping_duplicate_enqueues_cannot_starve_an_overdue_run(race, age, delay, is_behind, starts):
+def test_continuous_duplicate_enqueues_cannot_postpone_a_run_forever(race, age, delay, is_behind, starts):
     if is_behind:
         claim_only(follow.enqueue(0))
     waiting, one, other = follow.using(delay=delay).enqueue(1), race.side(), race.side()
@@ -130,7 +130,7 @@ def test_overlapping_duplicate_enqueues_cannot_starve_an_overdue_run(race, age, 
     assert get_arguments(last) == [3]
 
 
-def test_on_duplicate_follow_adds_a_run_if_the_existing_one_started_during_the_callers_transaction(race):
+def test_a_duplicate_enqueue_creates_a_new_run_if_the_existing_one_started_concurrently(race):
     run, caller = follow.enqueue(1), race.side()
     caller.begin()
     caller.do(take_snapshot)
@@ -138,7 +138,7 @@ def test_on_duplicate_follow_adds_a_run_if_the_existing_one_started_during_the_c
     assert caller.do(follow.enqueue, 2) != run
 
 
-def test_a_duplicate_enqueue_keeps_no_lock_on_the_existing_run_if_a_worker_claims_it_first(race):
+def test_a_duplicate_enqueue_that_loses_a_race_with_a_claim_leaves_the_claimed_run_unlocked(race):
     first, worker, caller = follow.enqueue(1), race.side(), race.side()
     pass_turns("default")
     enqueue_delayed("default")

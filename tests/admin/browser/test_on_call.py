@@ -156,7 +156,7 @@ def test_an_operator_finds_a_failed_undo_and_retries_it(hands):
     assert hands.clicks <= 2
 
 
-def test_an_operator_sees_failure_handlers_batch_progress_and_which_ordered_run_is_next(hands):
+def test_an_operator_sees_the_failure_handler_progress_and_predecessor_of_a_run(hands):
     hands.open_run("sale-11").sees("tickets.apologize")
     hands.open_run("audit-1").sees("10 of")
     hands.open_run("entry-3").sees("Run entry-1 goes first.")

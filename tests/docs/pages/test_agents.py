@@ -57,7 +57,7 @@ def test_the_example_view_lists_and_approves_a_refund(page, run, rf):
     assert (run.result(), get_event(run.id, "approval")) == ("Done: refunded", [])
 
 
-def test_model_requests_are_counted_and_a_fork_repeats_only_the_last_request(page, run):
+def test_an_agent_records_its_usage_and_a_fork_repeats_only_its_last_model_request(page, run):
     page.run_snippet('["usage"]')
     assert page.usage.keys() == {"requests", "tool_calls", "input_tokens", "output_tokens"}
     assert Limit.objects.in_use()[0].starts == 2

@@ -47,7 +47,7 @@ def deadlines():
     return [run.deadline for run in control.list_workflows()]
 
 
-def test_a_run_enqueued_by_a_workflow_inherits_its_deadline_despite_a_longer_timeout(db):
+def test_a_child_run_inherits_the_parents_deadline_even_if_its_own_timeout_is_longer(db):
     @workflow(timeout=60)
     def repeat(left):
         if left:
@@ -59,7 +59,7 @@ def test_a_run_enqueued_by_a_workflow_inherits_its_deadline_despite_a_longer_tim
     assert first == second
 
 
-def test_tasks_that_enqueue_tasks_have_their_own_deadlines(page):
+def test_a_task_enqueued_by_another_task_gets_its_own_deadline(page):
     limited = replace(page.sync_customer, timeout=60)
     page.crm.sync.side_effect = lambda left: left and limited.enqueue(left - 1)
     limited.enqueue(1)

@@ -35,7 +35,7 @@ def test_a_job_and_its_child_get_the_request_id(page):
     assert (in_request.result(), outside.result()) == ("request-1", None)
 
 
-def test_the_restored_method_of_a_context_hook_receives_the_exception_that_a_task_raises(page, monkeypatch):
+def test_a_context_hook_sees_the_exception_that_a_task_raises(page, monkeypatch):
     from tests.testapp import jobs
 
     restored = MagicMock(**{"return_value.__exit__.return_value": False})

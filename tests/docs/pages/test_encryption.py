@@ -141,7 +141,7 @@ def test_encrypted_errors_are_restored_intact(drain):
         run.result()
 
 
-def test_durable_runs_decrypts_payloads_and_the_admin_does_so_only_with_the_payload_permission(
+def test_decrypted_payloads_are_shown_on_the_command_line_and_to_admin_users_with_permission(
     pay, drain, client
 ):
     run, output = pay.enqueue("secret-card"), StringIO()
@@ -261,7 +261,7 @@ def test_only_the_error_class_is_stored_if_encryption_fails(drain, encrypted, mo
     assert "only that type is stored" in caplog.text
 
 
-def test_identical_arguments_are_recognized_despite_encryption(pay, caplog):
+def test_a_duplicate_enqueue_with_the_same_encrypted_arguments_logs_no_warning(pay, caplog):
     for _ in range(2):
         pay.using(id="one").enqueue("card")
     assert "other arguments" not in caplog.text

@@ -20,7 +20,7 @@ def stage(page, run):
     return page.stage
 
 
-def test_a_repeated_approval_is_delivered_once_and_the_stage_event_is_updated(page, rf):
+def test_the_refund_example_reports_its_stage_and_refunds_once_if_approved_twice(page, rf):
     run = page.refund.enqueue(7)
     assert stage(page, run) is None
     drain()

@@ -49,7 +49,7 @@ def test_a_webhook_that_arrives_early_and_twice_is_received_once(page, rf):
 
 
 @pytest.mark.parametrize("crashes", [1, 3])
-def test_each_request_gets_its_own_reply_despite_crashes(page, crashes):
+def test_the_request_and_reply_recipe_gives_each_caller_its_own_reply_despite_crashes(page, crashes):
     page.issue_numbers.using(id="numbers").enqueue()
     runs = [page.get_number.enqueue() for _ in range(3)]
     with crash_at(page.post, when="after", times=crashes):

@@ -79,7 +79,7 @@ def test_retrying_a_run_does_not_repeat_a_failed_step_whose_error_the_workflow_c
     assert (page.payments.charge.call_count, page.payments.invoice.call_count) == (4, 1)
 
 
-def test_a_retry_replaces_a_child_started_after_the_failure_and_keeps_the_old_child_run(page):
+def test_a_child_started_after_a_step_failed_gets_a_new_run_when_its_parent_is_retried(page):
     @workflow(max_attempts=2, backoff=lambda attempt, error: 0)
     def sell():
         try:

@@ -17,7 +17,7 @@ def page(load_page):
     return load_page("guides/step-limits.md", payments=Mock(TooManyRequests=TooManyRequests), mail=Mock())
 
 
-def test_a_429_pauses_all_runs_and_each_recipient_counts_toward_the_rate_limit(page):
+def test_the_checkout_example_pauses_after_a_429_and_rate_limits_mail_by_recipient_count(page):
     page.run_snippet("rate_limit=100")
     Limit.objects.set("mail:7", max_starts=3, per=60)
     page.payments.charge.side_effect = [None, TooManyRequests, None, None]

@@ -24,7 +24,7 @@ def test_the_example_task_marks_its_import_as_failed_on_a_soft_timeout(page):
 
 
 @pytest.mark.parametrize(("is_cancelled", "labels"), [(False, 2), (True, 1)])
-def test_a_step_prints_labels_until_its_run_is_cancelled(page, monkeypatch, is_cancelled, labels):
+def test_the_example_step_stops_early_if_its_run_is_cancelled(page, monkeypatch, is_cancelled, labels):
     monkeypatch.setattr("django_durable.workflows.calls.events.INTERVAL", 0)  # between two checks
 
     @workflow

@@ -63,7 +63,7 @@ def test_a_step_guarded_by_patch_is_called_only_in_new_runs(page, old_run):
     page.fraud.check.assert_called_once_with(2)
 
 
-def test_a_run_stays_unfinished_on_its_old_app_version_and_a_fork_moves_it_to_the_new_one(page, old_run):
+def test_the_fork_example_moves_an_unfinished_run_to_the_new_app_version(page, old_run):
     finish(old_run)
     page.run_snippet("control.replay", run_id=old_run.id)  # imports control
     run = page.fulfil.using(app_version="1.4").enqueue(2)

@@ -38,7 +38,7 @@ def test_continue_as_new_keeps_messages_and_clears_the_history(page, monkeypatch
     assert (run.result(), len(run.steps())) == (6, 2)
 
 
-def test_the_delivery_example_keeps_its_deadline_after_a_note_message_and_ends_on_a_cancel_message(page):
+def test_the_delivery_example_handles_messages_without_extending_its_deadline(page):
     late, cancelled = page.follow_delivery.enqueue(1), page.follow_delivery.enqueue(2)
     drain()
     shift(timedelta(days=1))
