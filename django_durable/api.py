@@ -71,11 +71,7 @@ def random() -> float:
 
 
 def _record(name: str, generate: Callable[[], str | float], parse: Callable[[Any], T]) -> T:
-    """Generate a value that a replay must see again, such as the current time or a random number.
-
-    `generate()` returns the value as a string or a float, which any serializer can store. In a workflow
-    function, that is recorded in the run's history. `parse` converts it to the type that is returned.
-    """
+    """Generate a value, such as a random number, and record it so that a replay gets the same one."""
 
     def begin() -> Operation:
         context = current()
@@ -85,6 +81,7 @@ def _record(name: str, generate: Callable[[], str | float], parse: Callable[[Any
 
         return observe(context, build_record_name(name), generate)
 
+    # The value is recorded as a string or a float, which any serializer can store, and then parsed.
     return perform(f"{name}()", lambda: converted(begin(), parse))
 
 
@@ -309,8 +306,8 @@ def deprecate_patch(name: str) -> None:
 def keyed(key: str) -> Iterator[None]:
     """Label the steps and other recorded calls in a `with` block, so that a replay finds them by `key`.
 
-    Use this when a replay may make a call from a different asyncio task than before. Calls that share a key
-    are matched by their order. Inside a step or outside a workflow, this does nothing.
+    Use this when timing decides which asyncio task makes a call. Calls that share a key are matched by their
+    order. Inside a step or outside a workflow, this does nothing.
     """
     context, checked = current(), check_identifier("key", key)
     with nullcontext() if context is None else calls_under(context.numbering, checked):

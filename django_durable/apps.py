@@ -20,10 +20,8 @@ from django_durable.conf import is_eager_configured
 
 
 def _check_modules(**_: Any) -> list[CheckMessage]:
-    """Import the `workflows` and `tasks` modules that use this package, as a system check.
-
-    An import error is raised rather than reported, as it is when Django checks the URLconf.
-    """
+    """Check that the project's `workflows` and `tasks` modules can be imported, if they use this package."""
+    # Let import errors propagate, like Django's check of the URLconf.
     discovery.import_required()
     return []
 
@@ -83,8 +81,9 @@ def _find_declaration(name: str) -> Any:
 
 
 def _load_eager_mode(**_: Any) -> None:
-    """Import and enable eager mode if DURABLE["EAGER"] is on. Its module handles later setting changes."""
+    """Enable eager mode, which executes runs as they are enqueued, if DURABLE["EAGER"] is on."""
     if is_eager_configured():
+        # Once imported, `eager_mode` handles later changes of the setting.
         from django_durable.testing.eager_mode import update_hooks
 
         update_hooks()

@@ -90,20 +90,13 @@ def get_module_name(frame: FrameType) -> str:
 
 
 def get_callback_context(frame: FrameType) -> Context | None:
-    """Return the `contextvars.Context` in which asyncio is running a callback.
-
-    Return None unless `frame` is the event loop's own frame that calls the callback.
-    """
+    """Return the callback's `contextvars.Context` if `frame` is asyncio's `Handle._run()`, otherwise None."""
     handle = frame.f_locals.get("self") if frame.f_code is asyncio.Handle._run.__code__ else None
     return getattr(handle, "_context", None)
 
 
 def get_coroutine_name(work: Any) -> str:
-    """Return the function name of the coroutine `work` or, if it wraps other coroutines, of the innermost.
-
-    The name is stored to identify the steps of an asyncio task, so it must be the same in every version of
-    Python.
-    """
+    """Return a coroutine's function name or, if it is a wrapper, that of the innermost coroutine."""
     for _ in range(MAX_DEPTH):
         frame = getattr(work, "cr_frame", None)
         arguments = [] if frame is None else _get_arguments(frame)
@@ -111,6 +104,7 @@ def get_coroutine_name(work: Any) -> str:
         if inner is None:
             break
         work = inner
+    # This name is stored to identify an asyncio task's steps, so it must not vary with Python's version.
     return str(getattr(work, "__qualname__", type(work).__name__)).rpartition("<locals>.")[2]
 
 
@@ -128,12 +122,9 @@ def is_called_by_wait_for() -> bool:
 
 
 def find_taskless_wait_fors() -> dict[FrameType, Any]:
-    """Return {frame: awaited object} for the `asyncio.wait_for()` calls on the stack, outermost first.
-
-    Only calls with a timeout count. Python 3.11 starts an asyncio task for such a call, but later versions
-    don't, so only the stack reveals it there. On Python 3.11, return an empty dict.
-    """
+    """Return {frame: awaited object} for each `wait_for()` with a timeout on the stack, outermost first."""
     if sys.version_info < (3, 12):
+        # Python 3.11 starts an asyncio task for such a call, so the stack isn't needed to detect it.
         return {}
     frames = [frame for frame in walk_stack(sys._getframe(1)) if frame.f_code is asyncio.wait_for.__code__]
     return {frame: frame.f_locals["fut"] for frame in reversed(frames) if frame.f_locals["timeout"]}

@@ -72,7 +72,7 @@ def retry(ids: Runs) -> list[str]:
 
 
 def rewind(ids: Runs, *, to_step: int | None = None) -> list[str]:
-    """Restart finished runs from step `to_step`. If it is None, keep their whole history."""
+    """Execute finished runs again from step `to_step`. If it is None, reuse all their recorded steps."""
     return _change("rewind", ids, partial(commands.rewind, to_step=to_step))
 
 

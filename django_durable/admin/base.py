@@ -1,10 +1,7 @@
 """Base classes for the admin pages, and helpers for permissions, logging and choosing a database.
 
-If queues are stored in several databases, every page and form URL has a `database` parameter. A POST uses
-only that parameter, never the session, so switching databases in another browser tab can't affect it.
-
-Permissions and the admin history are not kept per database. Rows in different databases that have the same
-primary key therefore share their history entries.
+If queues are stored in several databases, every URL names one in its `database` parameter, so that switching
+databases in another browser tab can't affect a form. Permissions apply to all databases.
 """
 
 from __future__ import annotations
@@ -118,16 +115,14 @@ def _redirect_or_refuse(request: HttpRequest, run_id: str | None) -> Any:
 
 
 def _render_with_switch(response: Any, list_url: str) -> None:
-    """Add the database switcher to the response, and render it.
-
-    The response must be rendered while the database is pinned, because templates run queries and build links.
-    """
+    """Add the database switcher to the response, and render it."""
     context = response.context_data = response.context_data or {}
     context["durable_template"] = response.resolve_template(response.template_name).template.name
     context["durable_databases"] = switch(list_url)
     if context.get("form_url"):  # An empty form_url posts to the page's own URL.
         context["form_url"] = with_query(context["form_url"], urlencode({DATABASE: routing.current()}))
     response.template_name = "admin/durable/with_database_switch.html"
+    # Render now, while the requested database is selected, because templates run queries and build links.
     response.render()
 
 
@@ -236,6 +231,7 @@ class ReadOnlyAdmin(DurableAdmin):
 def log(request: HttpRequest, rows: Any, text: str) -> None:
     """Add an entry by the requesting user to the admin history of each row."""
     user: Any = request.user.pk
+    # Rows in different databases share their history entries if they have the same primary key.
     LogEntry.objects.log_actions(user, rows, CHANGE, f"{text[0].upper()}{text[1:].rstrip('.')}.")
 
 

@@ -342,10 +342,7 @@ class Links:
 
 
 class RowLinks(ChangeList):
-    """The ChangeList for this app's admin pages. It calls the ModelAdmin's `complete_rows()` for each page.
-
-    It also builds the link to each row, escaping the primary keys `.` and `..`.
-    """
+    """The ChangeList for this app's admin pages, which lets the ModelAdmin load extra data for each page."""
 
     own_parameters: tuple[str, ...] = ("refresh",)  # URL parameters that Django must not treat as lookups
 
@@ -395,10 +392,7 @@ class ShownReason:
 
 
 class ReasonsOnPage:
-    """Turns each `Reason` why a run is waiting into a `ShownReason` for a template.
-
-    It adds links to the related admin pages, and an unpause button if `may_pause` is true.
-    """
+    """Prepares the explanations of why a run is waiting for display, adding links and an unpause button."""
 
     def __init__(self, links: Links, *, may_pause: bool) -> None:
         self.links = links

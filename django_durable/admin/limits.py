@@ -146,15 +146,12 @@ class LimitAdmin(DurableAdmin):
             self.message_user(request, text % {"key": obj.key}, messages.WARNING)
 
     def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Show the form for a limit key, or redirect if the key is limited but has no Limit row of its own.
-
-        If a wildcard Limit matches the key, redirect to its form. If the key is only on hold (paused for a
-        time), redirect to the list of limits, which shows the holds.
-        """
+        """Show a limit's form, or redirect to the wildcard limit or the pause that applies to its key."""
         key, links = unquote(object_id), Links(self.admin_site.name)
         if self.has_view_or_change_permission(request) and statements.is_storable(key):
             limit = read_limits([key], self.using)[key]
             if limit.is_limited and limit.source != key:
+                # A key that is only on hold has no Limit row. Holds are shown above the list of limits.
                 return redirect(links.to("limit", limit.source) if limit.source else links.to("limit"))
         return super().change_view(request, object_id, *args, **kwargs)
 

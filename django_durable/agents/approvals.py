@@ -1,8 +1,4 @@
-"""Lets people approve an agent's tool calls. The run occupies no worker while it waits for an answer.
-
-Some providers give the same id to many tool calls. An answer must never apply to a later call, so a request
-gets a suffix if the run has already used its id. The step that publishes the requests records their ids.
-"""
+"""Lets people approve an agent's tool calls. The run occupies no worker while it waits for an answer."""
 
 from __future__ import annotations
 
@@ -53,12 +49,10 @@ class Requests:
         }
 
     def choose_id(self, call_id: str, restarts: int) -> str:
-        """Return an id for a new approval request, based on the tool call's id and unique within the run.
-
-        `restarts` is how many times the run has called continue_as_new(). That call forgets the used ids, so
-        later ones get a suffix such as "#round2".
-        """
+        """Return an id for a new approval request, based on the tool call's id and unique within the run."""
+        # A restart with continue_as_new() forgets the used ids, so each restart has its own suffix.
         first = f"{call_id}#round{restarts + 1}" if restarts else call_id
+        # Some providers reuse tool call ids. Number the repeats, so that no answer applies to a later call.
         candidates = chain([first], (f"{first}#{number}" for number in count(2)))
         return next(each for each in candidates if each not in self.used_ids)
 
@@ -145,9 +139,9 @@ def _read_recorded_ids(workflow: WorkflowContext) -> set[str]:
 
 
 def _exclude_older_workers(workflow: WorkflowContext) -> None:
-    """Keep the run away from workers that are too old to handle approval ids with a suffix such as "#2".
+    """Prevent workers from claiming the run if their release is too old to understand its approval ids.
 
-    This increases the run's `min_format` header to SUFFIX_FORMAT. The caller must have locked the run's row.
+    The caller must have locked the run's row.
     """
     run = WorkflowStatus.objects.using(workflow.using).filter(pk=workflow.run.id)
     headers = run.values_list("headers", flat=True).get()

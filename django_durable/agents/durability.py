@@ -108,14 +108,12 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return StepBackend(agent_name=self.name, default_model_id=self.default_model_id, config=self._config)
 
     async def wrap_run(self, ctx: RunContext[AgentDepsT], *, handler: Any) -> Any:
-        """Run the agent. In a workflow, also save its token usage when it stops.
-
-        In a workflow, its tools run concurrently, but their events are emitted in call order, as in a replay.
-        """
+        """Run the agent. In a workflow, also save its token usage when it stops."""
         if self.agent is None or (workflow := current()) is None:
             return await super().wrap_run(ctx, handler=handler)
         track_usage(workflow, ctx.usage)
         try:
+            # Tools run concurrently, but emit their events in call order, so a replay sees the same order.
             with self.agent.parallel_tool_call_execution_mode("parallel_ordered_events"):
                 return await super().wrap_run(ctx, handler=handler)
         finally:
@@ -165,11 +163,8 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
             return await apatch(patch_id)
 
     def _rolls_up_child_workflow_usage(self) -> bool:
-        """Return True, so that pydantic-ai adds a tool's recorded requests and tokens to the agent's usage.
-
-        `record_tool_usage()` stores them in the tool's result.
-        """
-        return True
+        """Tell pydantic-ai to add the requests and tokens that a tool used to the agent's totals."""
+        return True  # record_tool_usage() stores them in the tool's result.
 
     async def _replay_stable_token(self, ctx: RunContext[AgentDepsT]) -> str | None:
         if current() is None:

@@ -1,8 +1,4 @@
-"""Runs each operation of an agent, such as a model request or a tool call, as one recorded step.
-
-An agent calls nearly all of these steps from asyncio tasks that it or its capabilities create. A replay
-therefore finds a step's result by a stable label, made of the agent run, the tool call and the operation.
-"""
+"""Runs each operation of an agent, such as a model request or a tool call, as one recorded step."""
 
 from __future__ import annotations
 
@@ -84,11 +80,7 @@ def new_run_id(agent: str) -> str | None:
 
 
 def key_calls(operation: str, run_id: str | None = None) -> AbstractContextManager[None]:
-    """Return a context manager that labels steps with the agent run, the tool call and `operation`.
-
-    A replay finds the steps' recorded results by that label (see `keyed()`), whichever asyncio task calls
-    them.
-    """
+    """Return a `keyed()` block that lets a replay find this operation's steps from any asyncio task."""
     workflow, run = current(), get_current_run_context()
     run_id = run_id or (run.run_id if run else None) or ""
     if workflow is not None:  # A fork has a different id, but must find the same records.
@@ -116,11 +108,9 @@ async def run_as_step(
 
 @cache
 def _build_step(name: str, options: StepOptions) -> Callable[[AgentOperation], Awaitable[Any]]:
-    """Return a step that calls the async function passed to it, with the retries and timeout in `options`.
+    """Return a step that calls the async function passed to it, with the retries and timeout in `options`."""
 
-    A function is a valid argument because the arguments of steps are never serialized.
-    """
-
+    # A step can take a function as an argument, because its arguments are never serialized.
     @step(
         name=name,
         max_attempts=options.max_attempts,

@@ -1,10 +1,7 @@
 """Tracks the model requests, tokens and cost of agents, and applies the rate limits of model providers.
 
 The totals are saved in the run's attributes every ten seconds, and when an agent ends or waits for a person.
-If a tool call raises an exception, its usage isn't recorded, and drops out of the totals at the next replay.
-
-A provider's rate limit applies across all workers. For a model without a provider, the limit is looked up by
-the model's `system` attribute.
+A rate limit applies across all workers, and is looked up by the provider's name (`model.system`).
 """
 
 from __future__ import annotations
@@ -35,13 +32,10 @@ COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 
 @dataclass(slots=True)
 class UsageTotals:
-    """Adds up the model requests, tokens and cost of all agents in a run.
+    """Adds up the model requests, tokens and cost of all agents in a run."""
 
-    `earlier` holds the totals from before the last continue_as_new(). `by_agents` holds each agent's live
-    RunUsage object and a snapshot of its initial values, which are subtracted so that nothing counts twice.
-    """
-
-    earlier: dict[str, float]
+    earlier: dict[str, float]  # the totals from before the last continue_as_new()
+    # Each agent's initial usage is subtracted from its live usage, so that nothing counts twice.
     by_agents: dict[int, tuple[RunUsage, RunUsage]] = field(default_factory=dict)  # (live, initial)
     written_at: float = field(default_factory=time.monotonic)
 
@@ -97,19 +91,17 @@ async def save_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
 
 
 async def record_tool_usage(call_tool: Callable[[Any], Awaitable[Any]], params: Any) -> Any:
-    """Call an agent's tool, and attach the requests and tokens that the tool used to its result.
-
-    A tool uses tokens if it calls another agent, for example. It gets its own copy of `ctx.usage`, so that
-    concurrent tools don't affect each other. pydantic-ai adds the attached amounts to the calling agent's
-    usage, both now and in every replay.
-    """
+    """Call an agent's tool, and attach any model usage (such as a subagent's tokens) to its result."""
     shared: RunUsage = params.ctx.usage
+    # The tool gets its own copy, so that concurrent tools don't affect each other.
     before, own = copy(shared), copy(shared)
     try:
         result = await call_tool(replace(params, ctx=replace(params.ctx, usage=own)))
     except BaseException:
+        # This usage drops out of the totals at the next replay.
         shared.incr(own - before)  # There is no result to record the usage in.
         raise
+    # pydantic-ai adds `usage_delta` to the calling agent's usage, both now and in every replay.
     return result if own == before else replace(result, usage_delta=own - before)
 
 

@@ -1,13 +1,7 @@
 """Polls for queues with work, and decides how a worker claims their runs.
 
-If a queue has no limits and isn't fair, a single round trip claims the suspended runs that are due and the
-first unlocked queued runs. That SQL claims nothing if the queue has just been given a limit. For any other
-queue, the planner chooses the runs inside a transaction (see `limited`). Either kind of claim can share its
-transaction with a batch of the worker's writes. `WorkflowStatus.objects.claim()` builds and sends the SQL.
-
-Workers that claim at the same time (*peers*) choose the same runs, so all but one waste their work. After
-such a collision, they take turns for a while: each claim waits for the earlier ones before it reads or locks
-anything. This is only an optimization, so a claim whose wait times out goes ahead anyway.
+If a queue has no limits and isn't fair, one round trip claims its first runs. Any other queue needs the
+windowed claim in `claims.limited`. See docs/claim.md for a guide to the code.
 """
 
 from __future__ import annotations
@@ -83,15 +77,12 @@ class QueueHints:
         return self.skip_peer_wait_until <= time.monotonic() < self.contended_until
 
     def record_served(self, groups: Iterable[str]) -> None:
-        """Record which partitions or limit keys (`groups`) of a fair queue have just had a run claimed.
-
-        Later claims prefer the others. The record is cleared when one of them gets a second run.
-        """
+        """Record that these partitions or limit keys have had their turn, so that claims prefer others."""
         served = self.served.copy()  # The last claim's planner still refers to the old set.
         self.served = served
         for group in groups:
             if group in served or len(served) >= MAX_SERVED:
-                served.clear()
+                served.clear()  # Start a new round of turns.
             served.add(group)
 
 
@@ -106,11 +97,7 @@ class ClaimRequest:
     waits: bool = False  # whether to wait for other workers' claims first
 
     def tries_again(self, result: ClaimResult) -> bool:
-        """Return whether to repeat the claim at once.
-
-        It is repeated if it took no runs although some are left, unless it was sent with a batch of writes or
-        asked for more runs than there are free slots.
-        """
+        """Return whether to retry at once because the claim got no runs although some are still queued."""
         return result.has_more and not (result.runs or self.batch or self.is_ahead)
 
 
@@ -132,7 +119,7 @@ class Claimer:
 
     @identity.setter
     def identity(self, identity: WorkerIdentity) -> None:
-        """Set the worker's identity. If it may now start other runs, reread the queues from the front."""
+        """Set the worker's identity, and reset the cursors if that changes which runs it may start."""
         if identity.ready != self._identity.ready:
             self.cursors.reset(identity.paused)
             self.wake_cursors.reset(identity.paused)
@@ -179,15 +166,11 @@ class Claimer:
         return found
 
     def _record_work(self, queues: Sequence[str], rows: Rows, horizon: float | None) -> set[str]:
-        """Save the result of a poll (`rows`) in `hints`, and return the queues that have work.
-
-        A queue has work if it has queued runs, or suspended runs that are due. `horizon` is how many seconds
-        ahead the poll looked for runs that will wake, or None if it had no such bound.
-        """
+        """Save what a poll found out about each queue, and return the queues with queued or due runs."""
         found = set()
         for queue in queues:
             self.hints[queue].has_woken = False
-            self.hints[queue].wakes_in = horizon
+            self.hints[queue].wakes_in = horizon  # how many seconds ahead the poll looked, or None
             self.wake_cursors.advance(queue, None)
         for queue, has_queued, first_wake, next_wake, many_are_queued, many_are_due, *limits in rows:
             if many_are_queued:
@@ -212,12 +195,9 @@ class Claimer:
         self.cursors.expire_poll(queue)
 
     def can_share(self, queue: str) -> bool:
-        """Return whether the queue's next claim can share a transaction with a batch of the worker's writes.
-
-        A claim that first waits for other workers' claims can't, because it would hold the batch's locks
-        meanwhile.
-        """
+        """Return whether the queue's next claim can share a transaction with the worker's pending writes."""
         hints = self.hints[queue]
+        # A claim that waits for other workers' claims would keep the written rows locked meanwhile.
         return hints.limits is not None and not hints.waits_for_peers and self._commits_by_itself()
 
     def can_claim_ahead(self, queue: str) -> bool:
@@ -309,12 +289,9 @@ class Claimer:
         return result
 
     def _choose_reader(self, claim: Claim, *, with_batch: bool) -> tuple[Reader, list[Rows]]:
-        """Choose whether this claim reads the queue from its front or from remembered positions (cursors).
+        """Choose whether this claim reads the queue from its front or from saved positions (cursors).
 
-        `with_batch` says that the claim is sent together with the worker's pending writes. A poll for newly
-        queued runs may then be sent too.
-
-        Return (reader, list that will hold the results of that poll). Without a poll, the list is empty.
+        Return the reader, and a list of query results to pass to `Cursors.apply_poll()` after the claim.
         """
         limits = self.hints[claim.queue].limits
         if limits is None or not self.cursors.is_used_for(claim.queue):
@@ -324,6 +301,7 @@ class Claimer:
         if with_batch:
             cursors = self.cursors.get_simple(claim.queue)
             if cursors is not None:
+                # Send the poll for newly queued runs together with the worker's writes and the claim.
                 arrivals = claim.add_all(self.cursors.build_poll())
                 return build_reader(cursors), arrivals
         has_limited_keys = self.hints[claim.queue].has_limited_keys
@@ -378,17 +356,16 @@ class Claimer:
         return ClaimResult([*woken, *(queued or ())], has_more=queued is None or has_other_ranks)
 
     def _take_planned(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
-        """Claim the suspended runs that are due, then fill the remaining slots as limits and fairness allow.
-
-        The suspended runs aren't checked against the limits that workers share, because they have continued
-        to count toward those limits while they waited.
-        """
+        """Claim the suspended runs that are due, then fill the other slots as limits and fairness allow."""
         claim = reader.claim
         hints = self.hints[claim.queue]
         slots = request.slots
         if hints.has_woken is not False:
+            # Suspended runs still count toward the limits that workers share, so those aren't checked again.
             self._add_woken(claim, slots)
         if request.waits:
+            # Concurrent claims (peers) choose the same runs, so they take turns for a while after a
+            # collision. This only avoids wasted work, so a claim whose wait times out goes ahead anyway.
             holds_locks = bool(claim.fetch_woken())
             if not holds_locks:  # A claim that holds locks must not wait.
                 claim.add("lock_behind_other_claims", peer_timeout=f"{PEER_TIMEOUT * 1000:.0f}ms")
@@ -403,11 +380,7 @@ class Claimer:
         return result
 
     def _plan(self, reader: Reader, request: ClaimRequest, expected: QueueLimits) -> ClaimResult:
-        """Count the usage of the queue's limits, choose the runs that may start, and claim them.
-
-        The first round trip assumes that the queue still has the `expected` limits. It is repeated if the
-        actual limits need other locks or counts.
-        """
+        """Count the usage of the queue's limits, choose the runs that may start, and claim them."""
         claim = reader.claim
         queue = claim.queue
         executor = self.identity.executor
@@ -434,6 +407,7 @@ class Claimer:
         if hints.has_woken is not False and len(woken) == request.slots:
             return ClaimResult([])
         if limits.query_settings != expected.query_settings or oldest is not self.numbers.oldest:
+            # Start over, because the locks and counts above were based on outdated information.
             return self._plan(reader, request, limits)
         # If the queue has just got a limit, this also drops the runs that were to be claimed ahead.
         if request.count_slots is not None and not (request.is_ahead and limits.is_only_fair):

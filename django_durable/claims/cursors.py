@@ -1,19 +1,8 @@
-"""Maintains cursors: remembered positions that let queries for queued runs and timers skip dead rows.
+"""Maintains cursors: saved queue positions that let queries for runs and timers skip dead rows.
 
 While an old transaction blocks vacuum, claimed runs remain in the queue's indexes as dead entries, and a
-claim that starts at the front has to read them all. The CURSORS setting can force or forbid cursors. With
-"auto", a queue gets them in three cases:
-
-* A poll finds that the xmin horizon is old and the table has many dead rows.
-* Its claims repeatedly have to list many groups of runs. Cursors remember where those groups are.
-* It is long, and a workflow is paused. Cursors skip the paused runs too.
-
-A new run can appear at a position that a cursor has passed, because it has a higher priority or was committed
-late. Each poll therefore looks for runs whose transactions weren't visible in the previous poll's snapshot.
-One query does this for all of a worker's queues.
-
-Cursors are only an optimization. If the server rejects their SQL, as Amazon Aurora rejects
-pg_control_checkpoint(), the queue is read from the front.
+claim that starts at the front has to read them all. See "Cursors" and "Paused workflows" in docs/claim.md for
+when a queue gets cursors.
 """
 
 from __future__ import annotations
@@ -88,11 +77,7 @@ class Snapshot(NamedTuple):
 
 
 class CursorSwitch:
-    """Decides for each queue whether reads start at its front or at a remembered position (a cursor).
-
-    Queries for due timers use this class too. They may pass a kind of timer, such as "deadline", in place of
-    a queue name.
-    """
+    """Decides for each queue whether reads start at its front or at a saved position (a cursor)."""
 
     def __init__(self, using: str) -> None:
         self.using = using
@@ -107,10 +92,7 @@ class CursorSwitch:
         raise NotImplementedError
 
     def reset(self, paused: tuple[str, ...]) -> None:
-        """Forget all remembered read positions, because the worker may now start runs that it skipped.
-
-        `paused` has the names of the workflows that are paused from now on.
-        """
+        """Discard all cursors after a change in which runs the worker may start, such as an unpause."""
         self.paused = paused
         self._needed_for_pause.clear()
         self.forget()
@@ -123,23 +105,18 @@ class CursorSwitch:
         self._needed_for_pause.add(queue)
 
     def build_lag_check(self, queues: Iterable[str]) -> list[Statement]:
-        """Return a list with the query that tells `choose()` how far vacuum is behind.
-
-        The list is empty if the CURSORS setting isn't "auto", or if none of the queues may use cursors.
-        """
+        """Return the queries, if any are needed, that measure how far vacuum is behind."""
         is_auto = settings().cursors == "auto" and any(map(self.is_allowed_for, queues))
         return [("select_vacuum_lag", {})] if is_auto else []
 
     def with_fallback(self, queues: Sequence[str], read: Callable[[], T]) -> T:
-        """Call `read()`, which queries these queues, and return its result.
-
-        If the server rejects the SQL for remembered read positions, turn them off for these queues and retry.
-        """
+        """Return the result of `read()`, retrying it without cursors if the server rejects their SQL."""
         try:
             return read()
         except Error as error:
             if not queues or get_sqlstate(error) is None or classify_error(error) not in LASTING_ERRORS:
                 raise
+            # Cursors are only an optimization. Amazon Aurora, for example, rejects pg_control_checkpoint().
             reason = first_line(error)
         for queue in queues:
             self._back_off(queue, BACKOFF_IF_REJECTED)
@@ -151,11 +128,9 @@ class CursorSwitch:
         return result
 
     def is_allowed_for(self, queue: str) -> bool:
-        """Return whether reads of this queue are allowed to start at remembered positions (cursors).
-
-        Cursors are never used inside atomic(), because polls miss the writes of their own transaction.
-        """
+        """Return whether reads of this queue are allowed to start at saved positions (cursors)."""
         is_off = settings().cursors == "never" or time.monotonic() < self._off_until.get(queue, 0.0)
+        # Inside atomic(), a cursor could skip runs, because polls miss those that their transaction enqueued.
         return not (is_off or connections[self.using].in_atomic_block)
 
     def is_used_for(self, queue: str) -> bool:
@@ -164,14 +139,9 @@ class CursorSwitch:
         return (is_needed or settings().cursors == "always") and self.is_allowed_for(queue)
 
     def choose(self, queues: Iterable[str], dead_rows: int, horizon_age: int) -> None:
-        """Turn cursors (remembered read positions) on for these queues if vacuum is far behind.
-
-        That is judged by `dead_rows`, the number of dead rows in the table of runs, and `horizon_age`, the
-        age in transactions of the oldest snapshot that blocks vacuum.
-
-        Also turn cursors off for any queue that hasn't needed them for KEEP_FOR seconds.
-        """
+        """Turn cursors on for these queues if vacuum is far behind, and off where no longer needed."""
         now = time.monotonic()
+        # `horizon_age` is the age, in transactions, of the oldest snapshot that blocks vacuum.
         if dead_rows >= MANY_DEAD_ROWS and horizon_age >= OLD_HORIZON:
             self._needed_until.update(dict.fromkeys(queues, now + KEEP_FOR))
         for queue in [queue for queue, until in self._needed_until.items() if until < now]:
@@ -184,20 +154,12 @@ class CursorSwitch:
 
 
 class TimerCursors(CursorSwitch):
-    """Narrows the time range that queries for due timers scan, so that they skip dead index entries.
-
-    The range starts shortly before the time of the previous query. If that query found overdue timers, it
-    starts before the oldest of them, so that a timer whose row was locked is found again. A timer that
-    commits late or is set in the past can fall before the range, and is found by a periodic full scan.
-
-    The range also has an end (the *horizon*), because there are dead entries for future times too. The caller
-    must query again by then.
-
-    Both bounds are sent as seconds from now, so they don't depend on the server's clock.
-    """
+    """Narrows the time range that queries for due timers scan, so that they skip dead index entries."""
 
     def __init__(self, using: str) -> None:
         super().__init__(using)
+        # The keys are queue names or kinds of timers, such as "deadline". The times are sent as seconds from
+        # now, so that they don't depend on the server's clock.
         self._cursors: dict[str, float] = {}  # monotonic times
         self._read_at = 0.0
         self._full_pass_at = 0.0
@@ -209,18 +171,16 @@ class TimerCursors(CursorSwitch):
             self._cursors.pop(queue, None)
 
     def begin_read(self, queues: Iterable[str]) -> float | None:
-        """Prepare to query these queues' timers, and return how many seconds ahead the query should look.
-
-        Return None, meaning no bound, unless one of the queues needs a narrow time range to skip dead rows.
-        """
+        """Prepare to query these queues' timers. Return the seconds to look ahead, or None for no limit."""
         now = time.monotonic()
         self._read_at = now
         if not any(map(self.is_used_for, queues)):
             return None
-        # Periodically search from the beginning, to find any timers that were missed.
+        # Periodically search from the beginning, to find timers that committed late or were set in the past.
         if now >= self._full_pass_at:
             self.forget()
             self._full_pass_at = now + max(settings().full_discovery_interval, COMMIT_MARGIN)
+        # Future times have dead index entries too, so look only this far. The caller must then query again.
         return self._full_pass_at - now
 
     def get_lookback(self, queue: str) -> float | None:
@@ -229,26 +189,21 @@ class TimerCursors(CursorSwitch):
         return None if cursor is None or not self.is_used_for(queue) else time.monotonic() - cursor
 
     def advance(self, queue: str, due_in: float | None) -> None:
-        """Remember the time from which the next query for this queue's due timers should search.
-
-        That is shortly before the last query ran, or before the oldest overdue timer that it found. `due_in`
-        is the seconds until the first timer is due: negative if it is overdue, None if there is none.
-        """
+        """Remember the time from which the next query for this queue's due timers should search."""
         if self.is_used_for(queue):
+            # A negative `due_in` means that the first timer is overdue. Its row may have been locked, so the
+            # next query has to find it again.
             overdue_by = max(-(due_in or 0.0), 0.0)
             self._cursors[queue] = self._read_at - overdue_by - COMMIT_MARGIN
 
 
 class Cursors(CursorSwitch):
-    """Remembers where one worker's claims should start reading each queue, so that they skip dead rows.
-
-    These positions (cursors) are dropped on a reconnect. One poll finds the runs that have arrived in any
-    queue since the previous poll's snapshot. A queue that gets cursors later misses nothing, because it is
-    scanned in full after that snapshot.
-    """
+    """Remembers where one worker's claims should start reading each queue, so that they skip dead rows."""
 
     def __init__(self, using: str) -> None:
         super().__init__(using)
+        # The last poll's snapshot, shared by all queues. A queue that gets cursors later misses no run,
+        # because it is scanned in full after this snapshot.
         self._seen = Snapshot(0, ())
         self._since = ""  # a marker that changes whenever the server may have lost committed transactions
         self._cursors: dict[str, QueueCursors] = {}
@@ -261,10 +216,7 @@ class Cursors(CursorSwitch):
         self._polled_at: dict[str, float] = {}
 
     def record_listing(self, queue: str, groups: int) -> None:
-        """Record how many partitions and limit keys (`groups`) a claim had to list to find runs to start.
-
-        If two claims in a row list many, start remembering where the runs of each one are in this queue.
-        """
+        """Turn cursors on for a queue if two claims in a row had to list many partitions or limit keys."""
         # One long listing is normal whenever a fair queue has served every group, and is cheaper than
         # maintaining cursors.
         if min(groups, self._last_listing.get(queue, 0)) >= MANY_GROUPS:
@@ -272,9 +224,9 @@ class Cursors(CursorSwitch):
         self._last_listing[queue] = groups
 
     def record_empty(self, queues: Iterable[str]) -> None:
-        """Record that these queues were found empty, so that polls need not read them for a while.
+        """Mark these queues as empty, so that polls can skip them for a while.
 
-        Call this before `apply_poll`, which removes the mark from any queue that has new runs.
+        Call this before `apply_poll()`, which unmarks the queues that have new runs.
         """
         self._empty_until |= {queue: time.monotonic() + self._interval() for queue in queues}
 
@@ -287,21 +239,16 @@ class Cursors(CursorSwitch):
         return queue not in self._cursors or bool(self._cursors[queue]) or self._is_due(queue)
 
     def build_poll(self, most: int = EXPECTED_ARRIVALS) -> list[Statement]:
-        """Return a list with the query that finds the runs queued since the last poll.
-
-        The list is empty if no queue has remembered read positions (cursors) to update.
-        """
+        """Return the queries that find the runs enqueued since the last poll, if any queue has cursors."""
         self._forget_other_connection()
+        # A new run can appear at a position that a cursor has passed, if it has a higher priority or commits
+        # late. So look for runs whose transactions weren't visible in the previous poll's snapshot.
         running = [str(xid) for xid in self._seen.running or DUMMY_IDS]
         params = {"xmax": str(self._seen.xmax), "running": running, "most": most}
         return [("select_new_arrivals", params)] if self._cursors else []
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
-        """Move the remembered read positions back, so that claims see the runs that a poll has just found.
-
-        `results` has the rows of the query from `build_poll()`. The next poll will look only for runs that
-        were queued since that query.
-        """
+        """Move the cursors back where necessary, so that claims don't skip the new runs that a poll found."""
         if results and sum(row[6] or 0 for row in results[0]) >= EXPECTED_ARRIVALS:
             results = self._fetch_poll(NO_LIMIT)
         if not results:
@@ -344,17 +291,13 @@ class Cursors(CursorSwitch):
         return known
 
     def get_simple(self, queue: str) -> QueueCursors | None:
-        """Return the remembered positions at which to read the queue, for a claim in plain queue order.
-
-        Return None if they are missing, due for a rebuild, or kept separately for each partition and limit
-        key. Unlike `load()`, this makes no query.
-        """
+        """Return the queue's cached cursors, or None if they are missing, stale or kept per group of runs."""
         self._forget_other_connection()
         known = self._cursors.get(queue)
         return None if known is None or known.by_group or self._is_due(queue) else known
 
     def prepare_rivals(self, queue: str) -> Rivals:
-        """Return the tracker of other queues' runs that compete for this queue's limit keys."""
+        """Return the queue's `Rivals`, which tracks the runs in other queues that share its limit keys."""
         if queue not in self._rivals:
             self._rivals[queue] = Rivals(queue)
         elif queue not in self._cursors or not self.is_used_for(queue):
@@ -382,10 +325,9 @@ class Cursors(CursorSwitch):
             self.expire_poll(queue)
 
     def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
-        """Scan the whole queue to rebuild the positions (cursors) at which claims start reading it.
+        """Scan the whole queue to rebuild its cursors. Return them, or None if there are too many to keep.
 
-        If `by_group` is true, each partition or limit key gets its own. Return the cursors, or None if there
-        are too many to keep. See `planner.cursors` for when this is needed.
+        `planner.cursors` explains when this is needed.
         """
         if not self._cursors:
             ((snapshot, self._since),) = statements.fetch("select_snapshot", {}, self.using)
@@ -403,11 +345,9 @@ class Cursors(CursorSwitch):
         return self._cursors[queue]
 
     def _interval(self) -> float:
-        """Return the seconds until cursors should next be rebuilt by scanning the whole queue.
-
-        The interval is shorter if APP_VERSION is set, because a row that was skipped for its version may
-        become eligible later, and no poll reports that.
-        """
+        """Return the number of seconds between the full scans that rebuild a queue's cursors."""
+        # Scan more often with APP_VERSION, because a run that was skipped for its version may become eligible
+        # later, and no poll reports that.
         factor = FULL_PASS_FACTOR if settings().app_version is None else 1
         return settings().full_discovery_interval * factor * (1 - random.random() * JITTER)
 

@@ -20,18 +20,13 @@ if hasattr(os, "register_at_fork"):
 
 @dataclass(frozen=True, slots=True)
 class WorkerIdentity:
-    """The executor id and application version under which a worker claims runs.
-
-    A worker without a version claims any run. A worker with a version claims runs of that version, and also
-    unversioned runs if its version is the newest. Queued runs of the `skipped` workflows are left to other
-    workers. Runs of the `paused` workflows neither start nor wake.
-    """
+    """A worker's id, and the app version and workflow names that determine which runs it may claim."""
 
     executor: UUID
-    version: str | None = None
-    is_newest: bool = True
-    skipped: tuple[str, ...] = ()
-    paused: tuple[str, ...] = ()
+    version: str | None = None  # The worker claims the runs of this version, or any run if it is None.
+    is_newest: bool = True  # Workers of the newest version also claim unversioned runs.
+    skipped: tuple[str, ...] = ()  # workflows whose queued runs are left to other workers
+    paused: tuple[str, ...] = ()  # workflows whose runs neither start nor wake
 
     @classmethod
     def load(cls, executor: UUID, using: str) -> WorkerIdentity:

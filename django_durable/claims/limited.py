@@ -1,23 +1,7 @@
 """The windowed claim, which takes runs from a queue that has limits or is fair.
 
-It reads the queue one batch of rows (a *window*) at a time, plans which runs to take, and takes them.
-
-The windowed claim takes its locks as late as possible and never waits for one, so it cannot deadlock with
-another claim (a *peer*) or with a user who edits limits. It always locks in this order:
-
-* The queue's row, if the queue has a limit that all workers share. If a peer holds the row, the claim ends
-  and is retried soon.
-* The limits of the planned keys: their rows, and advisory locks if there are patterns. A key that a peer
-  holds is left to the next claim.
-* The planned rows. A row that another transaction holds keeps its position and is left to that transaction.
-
-A limit's usage must be counted after it is locked, in a separate statement at READ COMMITTED, so that the
-count includes the runs of every claim that held the lock before. Runs are chosen before their limit keys are
-locked, so the UPDATE that claims them counts again, and claims nothing unless they all still fit.
-
-They usually do, so COMMIT is sent together with that UPDATE. If it claims nothing, the commit has released
-the locks, and the claim must start over. The second attempt keeps its transaction open, and revises its
-choice until it fits.
+It reads the queue one batch of rows (a *window*) at a time, chooses the runs, and claims them. It never waits
+for a lock, so it cannot deadlock. See "Locks" and "Round trips" in docs/claim.md for the details.
 """
 
 from __future__ import annotations
@@ -53,7 +37,7 @@ class ClaimResult:
 
     @property
     def stopped_by(self) -> StoppedBy | None:
-        """The limits that kept the windowed claim from taking more runs; None if no plan was made."""
+        """The limits that kept the claim from taking more runs, or None if it didn't check any limits."""
         return None if self.planner is None else self.planner.stopped_by
 
 
@@ -66,19 +50,15 @@ class LimitedClaim:
     def __init__(
         self, reader: Reader, counter: UsageCounter, *, yields: bool = False, served: Iterable[str] = ()
     ) -> None:
-        """Set up the planner that will choose the runs.
-
-        `served` lists the partitions and limit keys that have recently had a run claimed, and so lose ties in
-        a fair queue.
-
-        If `yields` is true, the claim gives up when other workers have locked all the limit keys that it
-        needs. Otherwise it looks for other runs.
-        """
+        """Set up the planner that will choose the runs."""
+        # Whether to give up, instead of looking for other runs, if other workers have locked all the limit
+        # keys that this claim needs.
         self.yields = yields
         self.reader = reader
         self.counter = counter
         capacity = counter.capacity
         self.has_capacity = capacity.slots > 0 and (capacity.queue is None or capacity.queue > 0)
+        # In a fair queue, the partitions and limit keys that were recently `served` lose ties.
         self.planner = Planner(capacity, fair=counter.limits.fair, busy=counter.usage.busy, served=served)
         self.locked_keys: set[str] = set()
         self.keys_locked_by_peers: set[str] = set()
@@ -92,10 +72,9 @@ class LimitedClaim:
         return self.planner
 
     def take(self, *, commits: bool = False) -> ClaimResult:
-        """Choose runs and claim them. The result also says why no more were claimed.
+        """Choose runs and claim them.
 
-        If `commits` is true, send COMMIT together with the UPDATE. That saves a round trip, but allows only
-        one attempt.
+        With `commits=True`, also commit in the same round trip, even if the chosen runs were unavailable.
         """
         runs = self._take_plan(commits) if self.has_capacity else []
         return ClaimResult(
@@ -109,11 +88,7 @@ class LimitedClaim:
         )
 
     def _take_plan(self, commits: bool) -> list[Run]:
-        """Claim all the chosen runs at once, and return them, or an empty list if none were claimed.
-
-        If a run or a limit key turns out to be unavailable, choose again without it. If `commits` is true,
-        the first attempt commits the transaction, so there is no second one.
-        """
+        """Claim and return the runs that the planner chooses, choosing again if some are unavailable."""
         counter = self.counter
         while True:
             plan = self.preview().plan
@@ -129,7 +104,7 @@ class LimitedClaim:
             gives_way = bool(elsewhere) and self.yields and not self.locked_keys
             if runs or gives_way:
                 return runs
-            if commits:
+            if commits:  # The transaction has ended, so there can be no second attempt.
                 self.has_missed = True
                 break
             still_fits = counter.recount_keys(wanted, elsewhere)
@@ -144,16 +119,15 @@ class LimitedClaim:
     def _try_plan(
         self, plan: Sequence[Candidate], wanted: Mapping[str, int], commits: bool
     ) -> tuple[list[Run], set[str]]:
-        """Make one attempt to lock the limits of the runs in `plan`, and to claim those runs.
-
-        `wanted` maps each limit key to its number of runs. Return (claimed runs, limit keys that other
-        transactions have locked).
-        """
+        """Try once to claim the chosen runs. Return (claimed runs, limit keys that others have locked)."""
         claim = self.reader.claim
         counter = self.counter
         locked = claim.add("lock_limits", keys=SEPARATOR.join(wanted)) if wanted else []
         starts = list_starts(counter.queue, counter.limits, counter.usage, plan)
         ids = [row.id for row in plan]
+        # The runs were chosen before their limits were locked, so this counts the usage again, and claims
+        # nothing unless they all still fit. It must be a separate statement at READ COMMITTED, to see the
+        # runs of every claim that held the locks before.
         runs = claim.take_planned(ids, starts, counter.build_check(wanted), commits=commits)
         self.locked_keys.update(key for keys, _ in locked for key in keys)
         elsewhere = wanted.keys() - self.locked_keys
@@ -180,14 +154,12 @@ class LimitedClaim:
         self.planner.read(*window)
 
     def _walk(self) -> bool:
-        """List more of the partitions and limit keys that have queued runs. Return whether all are listed.
-
-        The complete list is passed to the planner, so that it can request the runs of each one separately.
-        """
+        """Look for more partitions and limit keys with queued runs. Return whether all have been found."""
         directory = self.reader.walk(self.planner, len(self.counter.usage.busy))
         if directory is None:
             return False
         self._count(map(get_group_limit_key, directory), map(get_group_partition, directory))
+        # With the complete list, the planner can request the runs of each group separately.
         self.planner.directory(directory, complete=True)
         return True
 

@@ -1,14 +1,7 @@
 """Applies rate limits to steps, and computes when a rate limit allows the next run to start.
 
-A step that can't start yet joins its limit key's waiting list (`RateWaiter`), and is told when to ask again.
-That time is an estimate, not a reservation. A step counts toward the rate only once it is allowed to start,
-so runs that wake late can't exceed the rate.
-
-Each request also recomputes the times of the first waiting steps, and wakes any that can now start sooner,
-for example because a run was cancelled. When a limit changes, it is therefore enough to wake the first step.
-
-Runs count toward a rate limit when they are claimed (see `claims.usage`). `uncount_starts()` reverses that
-for runs that a worker releases without starting them.
+A step that can't start yet joins a waiting list (`RateWaiter`), and is told when to ask again. A step counts
+toward the rate when it is allowed to start, and a run when it is claimed (see `claims.usage`).
 """
 
 from __future__ import annotations
@@ -74,27 +67,19 @@ class Answer(NamedTuple):
 
 
 class OldestWaiters:
-    """Caches the id at which to start looking for a limit key's `RateWaiter` rows, to skip deleted ones.
-
-    Waiters are inserted only while their key is locked. A transaction that holds the lock can therefore cache
-    the first waiter's id, or the sequence's next value if there is no waiter.
-
-    A failover can make a cached id wrong, so the cache expires after FULL_DISCOVERY_INTERVAL. Until then, the
-    only harm is that steps may start out of order.
-    """
+    """Caches the id of each limit key's oldest `RateWaiter` row, so that queries can skip deleted rows."""
 
     def __init__(self) -> None:
         self._ids: dict[tuple[str, str], int] = {}
+        # The cache expires because a failover can make an id wrong. Until then, the only harm is that steps
+        # may start out of order.
         self._expires = 0.0
 
     def get(self, key: str, using: str) -> int:
         return self._ids.get((key, using), 0) if time.monotonic() < self._expires else 0
 
     def dump(self, keys: Iterable[str], using: str) -> str:
-        """Return JSON that maps limit keys to the `RateWaiter` id from which to search for waiting steps.
-
-        It is passed to queries so that they skip dead rows. Keys with no remembered id are left out.
-        """
+        """Return {limit key: cached id of its oldest waiter} as JSON, for use in a query."""
         return json.dumps({key: self.get(key, using) for key in keys if (key, using) in self._ids})
 
     def record(self, key: str, oldest: int, using: str) -> None:
@@ -112,8 +97,7 @@ def seconds_to_next_start(
 ) -> float | None:
     """Return the seconds until a rate limit lets another run start, or None if no rate limit was hit.
 
-    `stopped` lists the limits that the claim reached, and `began` is the monotonic time at which it began.
-    The result is 0 or less if capacity has become free since then.
+    The result is 0 or less if capacity has become free since the claim `began` (a monotonic time).
     """
     rates = rates_by_bucket(queue, limits, stopped.partitions[:MAX_CHECKED], of_queue=stopped.queue)
     keys = stopped.limit_keys[:MAX_CHECKED]
@@ -151,6 +135,7 @@ def _take_start(request: StartRequest, using: str) -> Answer:
         _, (row,), last, first, waiters = statements.fetch_all([(name, params) for name in reads], using)
         last_drawn = last[0][0] if last else None
         if is_final and last_drawn is not None:
+            # Waiters are inserted only while their key is locked, so none can appear below this id.
             oldest_id = first[0][0] if first else last_drawn + 1
             oldest_waiters.record(request.key, oldest_id, using)
         limit = KeyLimit(*row)
@@ -161,6 +146,8 @@ def _take_start(request: StartRequest, using: str) -> Answer:
         times = dict(zip(costs, _schedule(list(costs.values()), limit, using), strict=True))
         # Equal times are set slightly apart, so that their runs are claimed in order.
         dues = {call: start + TIE_BREAK * index for index, (call, start) in enumerate(times.items())}
+        # Wake the steps that can now start sooner, for example because a run was cancelled. Every request
+        # does this, so it is enough to wake the first step when a limit changes.
         earlier = {call: dues[call] for call, _, due in waiters if dues[call] < due - LEAST_GAIN}
         earlier.pop(request.call, None)
         _move_up(earlier, using)
@@ -172,6 +159,7 @@ def _take_start(request: StartRequest, using: str) -> Answer:
                 share = limit.rate and limit.rate.period.total_seconds() * request.cost / limit.rate.limit
                 params |= {"due": max(due, limit.now + FAR_BACK_DELAY), "gap": share or TIE_BREAK}
             ((due,),) = statements.fetch("insert_waiter", params, using)
+            # This time is an estimate, not a reservation, so runs that wake late can't exceed the rate.
             return Answer(due, limit)
         writes: list[Statement] = [("delete_waiter", params)] if waiters else []
         if limit.rate is not None:
@@ -182,15 +170,10 @@ def _take_start(request: StartRequest, using: str) -> Answer:
 
 
 def wake_if_changed(key: str, calls: Collection[str], seen: Collection[KeyLimit], using: str) -> None:
-    """Wake a suspended run if the rate limit or pause that its steps are waiting for has changed.
-
-    `key` is the limit key, `calls` has the ids of the waiting step calls, and `seen` has the limit as each
-    call last read it.
-
-    This locks the limit, so it waits for any uncommitted change.
-    """
+    """Wake the waiting step `calls` if their key's rate limit or pause has changed since they read it."""
     params = {"key": key, "keys": text_array([key])}
     with bounded_transaction(using):
+        # This locks the limit, so it waits for any uncommitted change.
         _, (row,) = statements.fetch_all([(name, params) for name in READ_LIMIT], using)
         limit = KeyLimit(*row)
         if any((each.rate, each.held_until) != (limit.rate, limit.held_until) for each in seen):

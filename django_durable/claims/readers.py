@@ -1,17 +1,7 @@
 """Reads the queued runs that a claim chooses from.
 
-A *group* is the runs of one partition, or those without a partition that share a limit key.
-
-`FrontReader` starts at the front of the queue. It has two ways to get past runs that can't start: scan more
-rows (a *window*), or list the groups that have queued runs (a *walk*) and then read only the useful groups.
-It can't know which is cheaper, so it alternates between them, in steps that grow at the same rate. A claim
-therefore costs at most a few times as much as the cheaper way.
-
-`CursorReader` starts at a remembered position (a cursor) for each group. If the queue isn't fair, it reads
-from the cursors nearest the front, and skips those of excluded groups without a query. The cost then depends
-on the runs claimed and the groups read, not on the total number of groups. In a fair queue, a group further
-back may be next, so all groups must be compared. The reader does that immediately if there are few groups,
-and otherwise once its windows have cost as much as the comparison would.
+`FrontReader` starts at the front of the queue. `CursorReader` starts at a saved position (a cursor) for each
+*group*: the runs of one partition, or those without a partition that share a limit key.
 """
 
 from __future__ import annotations
@@ -57,15 +47,11 @@ _position = attrgetter("rank", "line")
 
 
 class Window(NamedTuple):
-    """The result of one read of a queue: a batch of queued runs, in queue order.
-
-    `ended` means that no run follows them. `reached` is the queue position at which the read stopped, if it
-    skipped further runs after the last one in `rows`.
-    """
+    """The result of one read of a queue: a batch of queued runs, in queue order."""
 
     rows: list[Candidate]
-    ended: bool
-    reached: Position | None = None
+    ended: bool  # whether no run follows these
+    reached: Position | None = None  # where the read stopped, if it skipped runs after the last of `rows`
 
 
 class FrontReader:
@@ -81,7 +67,7 @@ class FrontReader:
         self._budget = 0  # groups that the next step of the walk may list
 
     def take_first(self, slots: int) -> list[Run] | None:
-        """Claim and return the first runs of the queue. Return None if the planner has to choose the runs."""
+        """Claim and return the queue's first runs if it has no limits. Return None if none were claimed."""
         return self.claim.take_first(slots)
 
     def prefetch(self, slots: int) -> None:
@@ -104,11 +90,7 @@ class FrontReader:
         return Window(rows, ended=len(rows) < size and reached is None, reached=reached)
 
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
-        """Fetch more queued runs for the planner, which chooses the runs that the worker claims.
-
-        Each of the planner's requests (a `Seek`) names a partition or limit key, a queue position to start
-        after, and a maximum number of runs. Return each request paired with the runs found for it.
-        """
+        """Fetch runs from each partition or limit key that the planner requests, as (request, runs) pairs."""
         seeks = planner.request_groups()
         starts = [GroupCursor(seek.group, *seek.after, seek.limit) for seek in seeks]
         rows = self.claim.read_groups(starts, _get_excluded_keys(planner, starts))
@@ -119,16 +101,16 @@ class FrontReader:
         return [(seek, found.get(seek.group, [])) for seek in seeks]
 
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
-        """Continue listing the groups (partitions or limit keys) that have queued runs.
+        """Look for more groups (partitions or limit keys) that have queued runs and free capacity.
 
-        Once the list is complete, return a mapping from each group to the queue position of its first run.
-        Until then, return None. Groups that are at their limits are left out.
-
-        Call this when the rows read so far aren't enough to choose the runs. `busy` is the number of groups
-        with runs in progress, and is used to estimate the length of the list.
+        Return {group: position of its first run} once all have been found, and None until then.
         """
+        # To get past runs that can't start, a claim can scan more rows, or list the groups and read only the
+        # useful ones. It can't know which is cheaper, so it alternates, in steps that grow at the same rate.
+        # That costs at most a few times as much as the cheaper way.
         if self._windows < WINDOWS_BEFORE_DIRECTORY:
             return None
+        # Estimate the number of groups from `busy`, the number that have runs in progress.
         self._budget += max(self._grow(GROUPS_PER_STEP), min(2 * busy + 1, MAX_GROUPS_AT_FIRST))
         full = planner.full_groups
         if self._walked_to is None and self._budget < len(full):
@@ -164,13 +146,10 @@ class CursorReader:
         self._cursors_read = 0
 
     def take_first(self, slots: int) -> list[Run] | None:
-        """Claim and return up to `slots` runs in queue order, starting at the remembered read position.
-
-        Return None if the planner has to choose the runs instead, as it does if they have different
-        priorities. With `rank_by_rank`, claim the runs of the highest priority in that case.
-        """
+        """Claim and return up to `slots` runs in queue order, or return None if the planner must choose."""
         if not self.cursors:
             return []
+        # Each priority has a cursor. With `rank_by_rank`, take only the runs of the highest priority.
         if len(self.cursors) > 1 and not self.rank_by_rank:
             return None
         cursor = self.cursors.get_cursors(WHOLE_QUEUE, HEAD, slots * ROWS_PER_SLOT)[0]
@@ -180,11 +159,8 @@ class CursorReader:
         return runs or None
 
     def prefetch(self, slots: int) -> None:
-        """Request the first batch of queued runs along with the claim's next queries, to save a round trip.
-
-        Do nothing for a fair queue with few partitions and limit keys, because each is read separately.
-        """
-        if not self._compares_all_groups:
+        """Add the query for the first batch of queued runs to the claim's next round trip."""
+        if not self._compares_all_groups:  # Otherwise, each group is read separately.
             most, size = _size_window(window_size(slots), 0)
             cursors, reached = self.cursors.next_cursors(HEAD, most, size, lambda _: False)
             rows = self._add_window(cursors, [])
@@ -218,15 +194,14 @@ class CursorReader:
         ]
 
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
-        """Map each partition or limit key to the queue position from which to read its runs.
-
-        This lets the planner of a fair queue read only those that could be served next. Return None if the
-        queue isn't fair, or has so many of them that reading in queue order is still cheaper.
-        """
+        """Return {partition or limit key: its cursor's position}, or None to keep reading in queue order."""
+        # In a fair queue, the positions let the planner read only the groups that could be served next.
         return self.cursors.positions() if self._compares_all_groups else None
 
     @property
     def _compares_all_groups(self) -> bool:
+        # In a fair queue, a group further back may be next, so all groups must be compared. Do that at once
+        # if there are few, and otherwise when the windows have cost as much as the comparison would.
         are_few = len(self.cursors) <= FEW_CURSORS + POSITIONS_PER_CURSOR * self._cursors_read
         return self.cursors.fair and self.cursors.by_group and are_few
 
@@ -240,10 +215,8 @@ class CursorReader:
             self.cursors.advance(cursor, seen, gone)
 
     def _build_filter(self, planner: Planner) -> Callable[[str], bool]:
-        """Return a function that says whether the planner wants to skip a given partition or limit key.
-
-        The function takes a name from `get_group()`. It always returns False if the queue is read as a whole.
-        """
+        """Return a predicate that tests whether a partition or limit key is excluded from the next read."""
+        # Excluded groups are skipped without a query, so a claim's cost depends on the groups that it reads.
         if not self.cursors.by_group:
             return lambda group: False
         keys, partitions, groups = map(set, planner.exclusions.by_kind)
@@ -261,12 +234,8 @@ class CursorReader:
     def _fetch_by_cursor(
         self, cursors: Sequence[GroupCursor], keys: list[str], window: Rows
     ) -> dict[GroupCursor, list[Candidate]]:
-        """Send the buffered query, and map each read position in `cursors` to the queued runs found there.
-
-        `window` is the list that receives the query's rows, and `keys` has the limit keys that the query
-        filters out. The runs are also saved for `advance()`.
-        """
-        self.claim.send()
+        """Execute the claim's pending queries, and return the queued runs found at each cursor."""
+        self.claim.send()  # This fills `window`.
         self._cursors_read += len(cursors)
         rows: dict[GroupCursor, list[Candidate]] = {cursor: [] for cursor in cursors}
         for index, *row in window:
@@ -280,29 +249,21 @@ Reader = FrontReader | CursorReader
 
 
 def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list[str]:
-    """Return the limit keys whose runs a query must filter out when it reads from these positions.
-
-    The list is empty unless one of the `cursors` reads a partition. Any other cursor reads the runs of at
-    most one limit key, and needs no filter.
-    """
+    """Return the limit keys whose runs should be filtered out when reading from these cursors."""
+    # Only a partition can mix runs of several limit keys, so other cursors need no filter.
     has_partition = any(get_group_partition(cursor.group) is not None for cursor in cursors)
     return planner.exclusions.keys if has_partition else []
 
 
 def _size_window(window: int, windows: int) -> tuple[int, int]:
-    """Return the size of the next read, as (number of positions to read from, rows to read at the first).
-
-    `window` is the number of runs that the planner wants, and `windows` is the number of reads so far.
-    """
+    """Return how many cursors the next query should read from, and how many rows to read from the first."""
+    # `window` is the number of runs that the planner wants, and `windows` the number of reads so far.
     slots = (window >> windows) // FIRST_WINDOW  # the inverse of window_size()
     # A plan takes few rows per group, so the number of cursors grows faster than the number of rows.
     return slots * GROWTH**windows, max(slots, window // DEPTH)
 
 
 def _shows_all(group: str, keys: list[str]) -> bool:
-    """Return whether a query that filters out the limit keys `keys` is sure to see all runs of `group`.
-
-    `group` names a partition or a limit key (see `get_group()`).
-    """
+    """Return whether excluding these limit keys can't hide any run of `group`, a partition or limit key."""
     key = get_group_limit_key(group)
     return not keys or (key is not None and key not in keys)

@@ -1,13 +1,8 @@
 """Shares the capacity of a limit key among queues.
 
 A worker finishes one run and claims the next in the same transaction, so one queue could keep a limit key to
-itself forever. To prevent that, a claim also looks for runs in other queues that are waiting for its keys
-(*rivals*). It reserves capacity for a rival with a higher priority. It also does so for a rival with the same
-priority that was next in its queue but was passed over last time, so that such queues take turns.
-
-A rival may be unable to start, because its workers are busy or another limit holds it back. Each queue
-therefore has a time budget for reservations that are still unused at the next claim. Reservations only delay
-runs, so they can't cause a limit to be exceeded.
+itself forever. To prevent that, a claim reserves capacity for waiting runs in other queues (*rivals*).
+Reservations only delay runs, so they can't cause a limit to be exceeded.
 """
 
 from __future__ import annotations
@@ -46,10 +41,7 @@ class Allowance:
 
 
 class Charge(NamedTuple):
-    """Records for how many seconds a limit key's capacity was reserved for runs in other queues.
-
-    If those runs (`rivals`) still haven't started, the time is deducted from their queue's `Allowance`.
-    """
+    """The time for which a limit key's capacity was reserved for runs in other queues (`rivals`)."""
 
     rivals: list[Rival]
     seconds: float
@@ -71,7 +63,7 @@ class Rivals:
 
     @property
     def keys(self) -> Set[str]:
-        """The limit keys of the current claim that runs in other queues also wait for."""
+        """The limit keys that both this claim and runs in other queues need."""
         return self._found.keys()
 
     @property
@@ -79,14 +71,11 @@ class Rivals:
         return bool(self._favored)
 
     def begin_claim(self) -> None:
-        """Reset the per-claim state at the start of a new claim.
-
-        If the previous claim reserved capacity for other queues, record for how long. `record_found()`
-        deducts that time from their budgets if they haven't used the capacity.
-        """
+        """Reset the state at the start of a claim."""
         now = time.monotonic()
         # After a long gap, this worker had other things to do, and the key may have been in use.
         seconds = min(now - self._claimed_at, PATIENCE / 5)
+        # Note how long the previous claim's reservations lasted, in case they turn out to be unused.
         self._charges = {key: Charge(rivals, seconds) for key, rivals in self._favored.items()}
         self._allowances = {name: each for name, each in self._allowances.items() if each.ends_at > now}
         self._found = {}
@@ -114,33 +103,30 @@ class Rivals:
         }
 
     def record_found(self, rows: Rows) -> None:
-        """Record which runs in other queues are waiting for the same limit keys as this queue.
-
-        `rows` is the result of select_rivals.sql. If the previous claim reserved capacity for one of these
-        runs, that capacity went unused, so the time is deducted from the other queue's budget (`Allowance`).
-        """
+        """Record which runs in other queues are waiting for the same limit keys as this queue."""
         self._cursors = {(queue, rank): first for queue, rank, first, _, _ in rows}
         found = defaultdict(list)
         for queue, rank, _, key, line in rows:
             if key is not None:
                 found[key].append(Rival(rank, line, queue))
         self._found |= {key: sorted(rivals) for key, rivals in found.items()}
+        # A rival that is still waiting didn't use its reservation, so reduce its queue's allowance.
         for key in found.keys() & self._charges.keys():
             favored, seconds = self._charges.pop(key)
             for queue, rank in {(each.queue, each.rank) for each in favored if each in found[key]}:
                 self._get_allowance(key, queue, rank).seconds -= seconds
 
     def count_allowed(self, key: str, ranks: Sequence[int], free: int) -> int:
-        """Return how many runs with this limit key the claim may take, after other queues get their share.
-
-        `ranks` has the negated priorities of the runs that it wants, in ascending order. `free` is how many
-        more runs the key's limit allows.
-        """
+        """Return how many runs with this limit key the claim may take, after other queues get their share."""
+        # A rival may be unable to start, because its workers are busy or another limit holds it back. Each
+        # queue therefore has a time allowance for reservations that it doesn't use.
         rivals = [
             each for each in self._found[key] if self._get_allowance(key, each.queue, each.rank).seconds > 0
         ]
         passed = self._passed_over.get(key, ())
+        # `ranks` has the negated priority of each run that the claim wants, most urgent first.
         for allowed, rank in enumerate(ranks):
+            # A rival goes first if its priority is higher, or if it is equal and the rival lost last time.
             ahead = [each for each in rivals if each.rank < rank or (each.rank == rank and each in passed)]
             if allowed + len(ahead) >= free:
                 if ahead:
@@ -149,7 +135,7 @@ class Rivals:
         return len(ranks)
 
     def record_claimed(self, runs: Sequence[Run]) -> None:
-        """Remember which runs in other queues this claim passed over, so that they go first next time."""
+        """Remember the runs in other queues that this claim got ahead of, so that they go first next time."""
         if len(self._passed_over) > MAX_KEYS:
             self._passed_over.clear()
         for key in self._found.keys() & {run.limit_key for run in runs}:

@@ -1,34 +1,29 @@
-"""Counts how much of each limit is in use.
+"""Counts how much of each concurrency and rate limit is in use.
 
-A plain count of the runs in progress (*in flight*) would also read the dead index entries of finished runs.
-To avoid that, each run gets a *claim number* (`claim_seq`) from an increasing sequence when it is claimed,
-and a count skips the numbers below a cached *bound*, under which no run is still in progress.
-
-A run keeps its number for exactly as long as it counts toward limits, which can include time spent waiting.
-If it returns to the queue, it loses the number, and gets a new one when it is next claimed. Its queue and
-limit key never change while it has the number.
-
-Each queue and limit key (a *bucket*) has its own bound, called its *oldest* number. No run of the bucket with
-a lower number is in flight, or ever will be. Proof:
-
-* A poll reads the last number drawn, L, and then which transactions hold the lock that a draw takes on the
-  sequence. A transaction releases this lock only when it has ended and its writes are visible. When all of
-  them have ended, the claims up to L are *over*: rolled back, or visible to every later statement.
-* A count that begins after that point sees every run in flight with a number up to L. Let m be the lowest
-  number it finds. No run below min(m, L + 1) is in flight, and none ever will be, because a run never gets
-  its old number back and later numbers are above L. So this is the bucket's next oldest number.
-* By the same argument, the count can begin at the bucket's previous oldest number.
-
-The proof needs no lock on a bucket, and doesn't depend on which limits exist. Limits can therefore be
-created, changed and deleted freely, and a fair queue is counted without locking its row. A bound stays valid
-even if its transaction rolls back, unless that transaction also finished some runs. To be safe, all bounds
-are discarded after an error and on a new connection. They are also discarded if a poll finds that the
-sequence has gone backward.
-
-A claim counts the usage of a limit when it first reads a run that is subject to it, which is fast if few
-limits are full. A claim that finds many full limits fetches the list of all of them instead, and then skips
-their rows and groups.
+Runs are numbered as they are claimed (their *claim number*, `claim_seq`). A count of the runs in progress
+starts at the lowest number that may still be in use, and so skips the dead index entries of finished runs.
 """
+
+# A run keeps its number for exactly as long as it counts toward limits, which can include time spent waiting.
+# If it returns to the queue, it loses the number, and gets a new one when it is next claimed. Its queue and
+# limit key never change while it has the number.
+#
+# Each queue and limit key (a *bucket*) has a *bound* at which its counts start, its *oldest* number. No run
+# of the bucket with a lower number is in progress (*in flight*), or ever will be. Proof:
+#
+# * A poll reads the last number drawn, L, and then which transactions hold the lock that a draw takes on the
+#   sequence. A transaction releases this lock only when it has ended and its writes are visible. When all of
+#   them have ended, the claims up to L are *over*: rolled back, or visible to every later statement.
+# * A count that begins after that point sees every run in flight with a number up to L. Let m be the lowest
+#   number it finds. No run below min(m, L + 1) is in flight, and none ever will be, because a run never gets
+#   its old number back and later numbers are above L. So this is the bucket's next oldest number.
+# * By the same argument, the count can begin at the bucket's previous oldest number.
+#
+# The proof needs no lock on a bucket, and doesn't depend on which limits exist. Limits can therefore be
+# created, changed and deleted freely, and a fair queue is counted without locking its row. A bound stays
+# valid even if its transaction rolls back, unless that transaction also finished some runs. To be safe, all
+# bounds are discarded after an error and on a new connection. They are also discarded if a poll finds that
+# the sequence has gone backward.
 
 from __future__ import annotations
 
@@ -73,12 +68,7 @@ MAX_LIMITS = 2000
 
 
 class ClaimNumbers:
-    """Keeps the queries that count runs in progress fast, by tracking which old runs they can skip.
-
-    Each run gets an increasing number, `claim_seq`, from a database sequence when a worker claims it. This
-    class polls that sequence to learn which numbers belong to transactions that have ended. With that,
-    `oldest` can work out the `claim_seq` at which each count may start without missing a run.
-    """
+    """Polls the sequence that numbers claimed runs, so that counts of runs in progress can skip old rows."""
 
     def __init__(self, using: str, sequence: str = "durable_claim_seq") -> None:
         self.using = using
@@ -92,30 +82,23 @@ class ClaimNumbers:
         self._is_usable = False  # whether the sequence always increases, and this role may read pg_locks
 
     def forget_if_unreliable(self) -> None:
-        """Forget which old runs can be skipped when counting runs in progress, if that may have changed.
-
-        It may have changed if the database connection is new, as after a failover. It may also change inside
-        atomic(), where a rollback could put a finished run back in progress.
-        """
+        """Clear the cached claim numbers if the database connection is new or inside atomic()."""
         connection = get_driver_connection(self.using)
+        # A rollback or a failover could put a finished run back in progress.
         if connections[self.using].in_atomic_block or connection is not self._connection:
             self.forget()
             self._connection = connection
 
     def build_poll(self) -> list[Statement]:
-        """Return the statements that read the last number given to a claimed run; none if no poll is due."""
+        """Return the queries that poll the sequence that numbers claimed runs, or [] if no poll is due."""
         if time.monotonic() < self._due:
             return []
-        # The proof in the module's docstring depends on the order of the two statements.
+        # The proof at the top of this module depends on the order of the two statements.
         last: Statement = ("select_last_number", self._params)
         return [last, ("select_open_draws", self._params)] if self._is_usable else [last]
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
-        """Record the results of the queries from `build_poll()`, so that counts can skip more finished runs.
-
-        If the `claim_seq` sequence has gone backward, skipping could miss runs in progress. The cache
-        `oldest` is then replaced, and the caller must repeat any count that used it.
-        """
+        """Update the cached claim numbers from the results of the queries from `build_poll()`."""
         if not results:
             return
         ((last,),) = results[0] or [(None,)]
@@ -123,6 +106,8 @@ class ClaimNumbers:
             self._is_usable = last is not None
             self._due = 0.0 if self._is_usable else time.monotonic() + POLL_INTERVAL
         elif last is None or last < self.oldest.last:
+            # The sequence may have gone backward, so counts could miss runs in progress. This replaces
+            # `oldest`, and the caller must repeat any count that used the previous one.
             self.forget()
         else:
             self.oldest.record_poll(last, {transaction for (transaction,) in results[1]})
@@ -134,15 +119,12 @@ MAX_BUCKETS = 20_000
 
 
 class OldestInFlight:
-    """Caches, for each queue and limit key (a *bucket*), a `claim_seq` below which no run is in progress.
-
-    A run gets its `claim_seq` from a sequence when it is claimed. A query that counts the runs in progress
-    starts at the cached number, and so skips the dead index entries of older runs.
-    """
+    """Caches how far back to look when counting the runs in progress of each queue and limit key."""
 
     __slots__ = ("_in_progress", "_oldest", "_over", "last")
 
     def __init__(self) -> None:
+        # For each queue and limit key, a claim number (`claim_seq`) below which no run is in progress.
         self._oldest: dict[str, int] = {}
         self._over = 0
         # Once the transactions in `_in_progress` have ended, all claims up to this number have ended too.
@@ -150,12 +132,9 @@ class OldestInFlight:
         self._in_progress: AbstractSet[str] = frozenset()
 
     def record_poll(self, last: int, in_progress: AbstractSet[str]) -> None:
-        """Note which claims may be uncommitted, so that later counts of runs in progress don't skip them.
-
-        `last` is the latest number (`claim_seq`) given to a claimed run. `in_progress` has the ids of the
-        open transactions that have taken such numbers. Until they end, they may still commit runs with
-        numbers up to `last`.
-        """
+        """Note which claims may be uncommitted, so that later counts of runs in progress don't skip them."""
+        # `in_progress` has the ids of the open transactions that have drawn claim numbers. Until they end,
+        # they may still commit runs with numbers up to `last`, the sequence's latest value.
         if self._in_progress.isdisjoint(in_progress):
             self._over = self.last
             self.last = last
@@ -164,24 +143,21 @@ class OldestInFlight:
             self._over = last
 
     def get(self, bucket: str) -> int:
-        """Return the `claim_seq` from which to count the runs in progress of this queue or limit key."""
+        """Return the lowest claim number that a run in progress can have in this queue or limit key."""
         return self._oldest.get(bucket, FROM_START)
 
     @property
     def buckets(self) -> Collection[str]:
-        """The queues and limit keys with a cached `claim_seq` from which to count their runs in progress."""
+        """The queues and limit keys that have an entry in this cache."""
         return self._oldest.keys()
 
     def record(self, bucket: str, first: int | None) -> None:
-        """After counting the runs in progress of a queue or limit key, store where the next count can start.
-
-        `first` is the lowest `claim_seq` that the count found, or None if no run was in progress. The count
-        must have covered all numbers from `get(bucket)` up, and must have begun after the last
-        `record_poll()`.
-        """
+        """Cache where the next count of a queue's or limit key's runs in progress can start."""
         if bucket not in self._oldest and len(self._oldest) >= MAX_BUCKETS:
             self._oldest.clear()
         first_uncertain = self._over + 1
+        # `first` is the lowest claim number that the last count found, if any. That count must have covered
+        # all numbers from get(bucket) up, and must have begun after the last record_poll().
         self._oldest[bucket] = first_uncertain if first is None else min(first, first_uncertain)
 
 
@@ -223,10 +199,7 @@ FULL_KEY = KeyCapacity(0, False)
 
 
 def build_count_params(queue: str, executor: UUID, oldest: OldestInFlight) -> dict[str, Any]:
-    """Return the SQL parameters for counting a queue's runs in progress.
-
-    `executor` is this worker's id. `oldest` supplies the `claim_seq` below which no run is in progress.
-    """
+    """Return the SQL parameters for counting a queue's runs in progress."""
     return {"queue": queue, "executor": executor, "oldest": oldest.get(queue_bucket(queue))}
 
 
@@ -289,10 +262,8 @@ class UsageCounter:
 
     @property
     def has_rates(self) -> bool:
-        """Whether the queue, its partitions or a limit key seen by this claim may have a rate limit.
-
-        A key that is full for an unknown reason is assumed to have one.
-        """
+        """Whether the queue, its partitions or a limit key seen by this claim may have a rate limit."""
+        # FULL_KEY doesn't say why the key is full, so assume that it has a rate limit.
         of_keys = any(key.counts_starts or key is FULL_KEY for key in self.usage.keys.values())
         return of_keys or bool(self.limits.rate_limit or self.limits.partition_rate_limit)
 
@@ -301,10 +272,7 @@ class UsageCounter:
         return build_count_params(self.queue, self.executor, self.oldest)
 
     def read(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> bool:
-        """Count the usage of those limit keys and partitions that this claim hasn't counted yet.
-
-        Return whether any limits were found, in which case `capacity` has changed.
-        """
+        """Count the usage of any new limit keys and partitions. Return whether any limits were found."""
         new = {key for key in keys if key is not None} - self._met if self.limits.any_keys else set()
         # The shortcuts below cost round trips, so they aren't used for the keys of a first window.
         are_many = len(new) > max(MANY_KEYS, window_size(self.slots))
@@ -349,14 +317,11 @@ class UsageCounter:
         }
 
     def recount_keys(self, wanted: Mapping[str, int], elsewhere: AbstractSet[str]) -> bool:
-        """Count the usage of limit keys again after locking them. Return whether the chosen runs still fit.
-
-        `wanted` maps each limit key to the number of chosen runs that have it. `elsewhere` has the keys that
-        other workers have locked, which are treated as full.
-        """
+        """Recount the usage of limit keys after locking them. Return whether the chosen runs still fit."""
         keys = self.usage.keys
         before = {key: keys.pop(key) for key in wanted}
         self._count(wanted.keys() - elsewhere, set())
+        # Treat the keys that other workers have locked as full.
         keys.update(dict.fromkeys(elsewhere, FULL_KEY))
         return all(
             key in keys and keys[key].free >= count and keys[key].counts_starts == before[key].counts_starts
@@ -364,9 +329,9 @@ class UsageCounter:
         )
 
     def learn_full(self) -> bool:
-        """Fetch all limit keys or partitions that have no capacity, so that the claim can skip their runs.
+        """Fetch all limit keys and partitions that are at their limits, if the claim keeps running into them.
 
-        Do so only once the claim has come across many of them. Return whether `usage` changed.
+        Return whether the claim now knows of more runs to skip.
         """
         found_keys = False
         if not self._knows_full_keys and self._met_many_full_keys:
@@ -484,11 +449,7 @@ class UsageCounter:
         }
 
     def _learn_full_partitions(self) -> bool:
-        """Fetch all partitions that are at their concurrency limit, so that the claim can skip their runs.
-
-        Return whether they were fetched. That happens at most once per claim, after it has come across many
-        such partitions, and not at all if every partition is already counted.
-        """
+        """Fetch the partitions at their concurrency limit, if there are many. Return False if skipped."""
         if self._knows_full_partitions or self._by_partition is not None or not self.limits.counts_in_flight:
             return False
         met = self.usage.partitions.values()

@@ -41,10 +41,7 @@ class Adapter(Protocol):
         """Return the parameters of the task named `workflow`, or None if it isn't registered here."""
 
     def unwrap(self, kwargs: Any) -> PlainCall | None:
-        """Extract a task's arguments for display from the message (such as Celery's) in a run's `kwargs`.
-
-        Return None if `kwargs` holds no such message.
-        """
+        """Extract a task's arguments from a run's `kwargs`, or return None if they hold no task message."""
 
     def hides_arguments(self, value: Any) -> bool:
         """Return whether this stored JSON holds a task call whose real arguments must not be displayed.

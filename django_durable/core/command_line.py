@@ -21,12 +21,7 @@ def find_main_module() -> list[str] | None:
 
 
 def find_command_line(argv: list[str]) -> list[str] | None:
-    """Return this process's original command line, for restarting the management command in `argv`.
-
-    The two may differ, because a project's own script may remove options or add the command's name. Return
-    None if the command line is unknown or doesn't appear to run that command, as when a test or a launcher
-    has made up `argv`.
-    """
+    """Return the command line that restarts the management command in `argv`, or None if it is unknown."""
     main = find_main_module()
     if main is None:
         return None
@@ -39,6 +34,7 @@ def find_command_line(argv: list[str]) -> list[str] | None:
         return None
     arguments = sys.orig_argv[typed.index(name, 1) + 1 :]
     _, command, *options = argv
+    # A project's own script may remove options or add the command's name, so a partial match is enough.
     if command in arguments or (options and set(options) <= set(arguments)):
         return [sys.executable, *compat.get_interpreter_flags(), *main, *arguments]
-    return None
+    return None  # A test or a launcher may have made up `argv`.

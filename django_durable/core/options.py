@@ -234,9 +234,9 @@ _CHECKS = [
 
 @cache
 def list_options(way: Way, storage: Storage | None = None) -> tuple[str, ...]:
-    """Return the names of the options that one way of creating a run, such as `Way.SCHEDULE`, supports.
+    """Return the names of the options that a run accepts when it is created in this way, as by a schedule.
 
-    Pass `storage`, such as `Storage.COLUMN`, to get only the options that are stored in that place.
+    With `storage`, return only the options that are stored there, for example in a column.
     """
     return tuple(
         name for name, each in DECLARATIONS.items() if way in each.ways and storage in (None, each.storage)

@@ -13,11 +13,9 @@ SIGNALS = [*STOP_SIGNALS, signal.SIGQUIT] if hasattr(signal, "SIGQUIT") else STO
 
 
 class ForkSignals:
-    """Resets the OS signal handlers in any child process that is forked from a worker or an isolated call.
+    """Resets inherited signal handlers in forked child processes, so that they can be terminated.
 
-    The handlers that the child would inherit, from this package or a web server, don't exit the process, so
-    the child would survive multiprocessing's `Pool.terminate()`. Signals are blocked during the fork, since
-    one may arrive before the handlers are reset.
+    The handlers of a worker or a web server don't exit, so a child would survive `Pool.terminate()`.
     """
 
     def __init__(self) -> None:
@@ -30,6 +28,7 @@ class ForkSignals:
     def enabled(self) -> Iterator[None]:
         if not self._is_registered and hasattr(os, "register_at_fork"):
             self._is_registered = True
+            # Block signals during the fork, since one may arrive before the handlers are reset.
             os.register_at_fork(before=self._block, after_in_parent=self._unblock, after_in_child=self._reset)
         workers = self._workers
         workers.append(None)

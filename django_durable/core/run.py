@@ -134,13 +134,10 @@ class Wait(NamedTuple):
 
     @property
     def topics(self) -> list[str]:
-        """Strings such as "run <id>" that name what the run waits for, if it waits for several things.
-
-        The list is empty unless `self.topic` is "any". It may omit child runs and messages, which can wake
-        the run without being listed. Up to MAX_LISTED message topics are included for display.
-        """
+        """Names such as "run <id>" for what the run is waiting for, if a single `topic` can't express it."""
         if self.topic != "any":
             return []
+        # Child runs and messages can wake the run without being listed. Messages are listed only for display.
         messages = [f"message {topic}" for topic in self.mailboxes[:MAX_LISTED]]
         return [*(self._of_events if self.children_only else self._of_others), *messages]
 
@@ -227,7 +224,7 @@ class Waiting:
 
 @dataclass(frozen=True, slots=True)
 class Released:
-    """The worker returns the run to its old position in the queue, for example because it is stopping."""
+    """The outcome that returns a run to its old position in the queue, as when its worker is stopping."""
 
     is_unstarted: bool = True
 

@@ -100,11 +100,8 @@ SOURCES["resume_stopped"] = SOURCES["resume"] - ACTIVE
 
 
 def find_status(name: str, names: Mapping[str, str] = STATUSES) -> str | None:
-    """Return the status for a name that a user typed, such as "failed", or None if the name is unknown.
-
-    `names` maps the accepted names to statuses. Some of these, such as "Timed out", are derived from several
-    columns and never stored in the `status` column.
-    """
+    """Return the status for a name that a user typed, such as "failed", or None if the name is unknown."""
+    # Some results, such as TIMED_OUT, are derived from several columns and never stored in `status`.
     return names.get(re.sub(r"[ _]", "-", name.strip().lower()))
 
 

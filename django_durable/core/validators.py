@@ -174,11 +174,7 @@ def list_placeholders(key: str) -> list[str]:
 
 
 def check_template(option: str, key: str, parameters: Collection[str], owner: str) -> None:
-    """Raise InvalidOption if a template such as "user:{user_id}" is malformed or has an unknown placeholder.
-
-    `key` is the template, and `parameters` are the names that it may use. `option` and `owner` name the
-    option and its function in the error message.
-    """
+    """Raise InvalidOption if a template such as "user:{user_id}" is malformed or uses an unknown name."""
     try:
         arguments = _parse_placeholders(key)
     except ValueError as error:

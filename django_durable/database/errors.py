@@ -1,9 +1,4 @@
-"""Classifies PostgreSQL's error codes, for example as a lost connection or a bad statement.
-
-The first two characters of a code are its class. KINDS lists classes with their usual meaning, and the
-individual codes that differ from their class. Any other code means a bad statement. An error that ends the
-session is a lost connection, because poolers use arbitrary codes for their outages.
-"""
+"""Classifies PostgreSQL's error codes, for example as a lost connection or a bad statement."""
 
 from __future__ import annotations
 
@@ -34,6 +29,7 @@ class ErrorKind(Enum):
 OLD_TABLES = ("42P01", "42703")  # a table or a column is missing
 OUTAGES = frozenset({ErrorKind.CONNECTION_LOST, ErrorKind.SERVER_FULL})
 
+# A two-character key covers all codes that start with it, except those that are listed individually.
 KINDS = {
     "08": ErrorKind.CONNECTION_LOST,
     "09": ErrorKind.BAD_VALUE,  # a trigger failed
@@ -127,6 +123,7 @@ def classify_error(error: BaseException) -> ErrorKind | None:
             return kind  # These are retried too, even if a replica has ended the session with one.
         details = getattr(raised, "diag", None)  # A stored error, or one from another process, has none.
         severity = None if details is None else details.severity_nonlocalized or details.severity
+        # Poolers use arbitrary codes for outages, so any error that ends the session is a lost connection.
         has_ended_session = severity in ("FATAL", "PANIC") or "has_ended_session" in vars(raised)
         return ErrorKind.CONNECTION_LOST if has_ended_session else kind
     # The error comes from the driver itself, which either has no connection or cannot send a value.
@@ -195,7 +192,7 @@ def is_read_only(error: BaseException) -> bool:
 def is_unavailable(error: BaseException) -> bool:
     """Return whether the error says that the database is down, out of disk or memory, or read-only.
 
-    This trusts the error alone. Use `retry.is_outage` if user code may have caused it.
+    For an error that user code may have caused, use `retry.is_outage()` instead.
     """
     return classify_error(error) in {*OUTAGES, ErrorKind.READ_ONLY}
 

@@ -152,11 +152,7 @@ def change_runs(
 
 @step(atomic=True, name="django_durable.change_batch")
 def change_batch(command: str, selection: list[Any], so_far: dict[str, Any]) -> dict[str, Any]:
-    """Apply an admin command to the next batch of selected runs, oldest first.
-
-    `so_far` is the previous batch's result: the running totals, and the last run that it handled. Return an
-    updated copy.
-    """
+    """Apply an admin command to the next batch of selected runs, and return the updated progress."""
     filters, at, by, from_step, reason = selection
     rows = sort_oldest_first(ChosenRuns(filters, at).rows(routing.current()), so_far["after"])
     found = list(rows.values_list("pk", "created_at")[:BATCH])

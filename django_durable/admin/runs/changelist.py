@@ -154,11 +154,8 @@ class BoundedList(RowLinks):
 
     @property
     def counts_url(self) -> str:
-        """The query string that reloads this list with a count on each status tab, or "" if it has them.
-
-        With filters besides the status, each count needs its own search, so the page's script loads them
-        later.
-        """
+        """The query string that loads the run counts of the status tabs, or "" if they are already shown."""
+        # With filters besides the status, each count needs a search, so the page's script loads them later.
         is_filtered = self.chosen.filters.keys() - {"status"}
         is_missing = is_filtered and COUNTS_VAR not in self.params
         return str(self.get_query_string({COUNTS_VAR: 1})) if is_missing else ""
@@ -354,11 +351,8 @@ class ListRows:
         return ""
 
     def _describe_execution(self, worker: str, running: list[Any] | None, last: list[Any] | None) -> str:
-        """Describe where a run is executing, as "Step <name> on <worker>" or "After <name> on <worker>".
-
-        `running` is the step that the worker's last heartbeat reported, and `last` is the last recorded step.
-        Both have the form [number, name, ...].
-        """
+        """Describe where a run is executing, as "Step <name> on <worker>" or "After <name> on <worker>"."""
+        # Each is [step number, name, ...]. `running` is from the worker's heartbeat, `last` from the history.
         if running and (last is None or running[0] > last[0]):
             return gettext("Step %(step)s on %(worker)s") % {
                 "step": describe_call(running[1])[0],

@@ -135,10 +135,7 @@ class PublishedValues:
             wanted["key__lt"] = rows[0].key
 
     def read_pending(self) -> list[PublishedValue]:
-        """Return up to MAX_SHOWN messages that the run hasn't received, newest first.
-
-        If an enqueue reused the run's id, its ignored arguments are stored as a message, and appear too.
-        """
+        """Return up to MAX_SHOWN messages that the run hasn't received, newest first."""
         values = []
         # Ordered by id alone, PostgreSQL might walk the primary key through the messages of all runs.
         for row in self._select(Message, "payload", "-sent_at", "-id", consumed_step__isnull=True):
@@ -157,14 +154,11 @@ class PublishedValues:
         return rows.defer(column).annotate(**Payload.columns(column, VALUE_CHARACTERS))[:MAX_SHOWN]
 
     def _build_value(self, what: str, at: Any, row: Any, step: str | None) -> PublishedValue:
-        """Prepare an event, stream entry or message for display, with the label `what` and the time `at`.
-
-        The content of `row` is redacted as if it were the result of the step named `step`. If `step` is None,
-        it is redacted like the run's arguments.
-        """
+        """Format and redact an event, stream entry or message for display on the run's page."""
         column = "payload" if isinstance(row, Message) else "value"
         payload = Payload.of(row, column) if self.with_payloads else None
         name = self.run.name
+        # Redact the value like a result of the given step or, without a step, like the run's arguments.
         text = payload and (payload.format_output(name, step) if step else payload.format_arguments(name))
         if isinstance(row, Event) and row.key == PROGRESS and (percent := parse_percent(text)) is not None:
             text = str(percent / 100)
@@ -279,10 +273,7 @@ class RunPage:
 
     @cached_property
     def _current(self) -> History:
-        """The part of the run's history around the step that made it fail.
-
-        If no step did, this is the beginning of the history for a successful run, and the end for any other.
-        """
+        """The most relevant part of the run's history, such as the steps around a failure."""
         start = self._failed_step or (1 if self.run.status == Status.SUCCESS else LAST_STEP)
         return History(self.run, self.using, around=start)
 

@@ -107,11 +107,8 @@ class SearchResult(NamedTuple):
 def with_kind(term: str, using: str, *, payloads: bool = False, attributes: bool = True) -> str:
     """Return the search term with a prefix that says what to search, such as "queue:mail" for "mail".
 
-    A term without a prefix gets the first one that finds a match, so that repeating the search later can't
-    interpret it differently. Likewise, `id:` is resolved to `exact:` or `prefix:`.
-
-    `payloads` says whether the user may search arguments and error messages, and `attributes` whether they
-    may search the attributes of runs.
+    The prefix ensures that the term means the same when the search is repeated. The flags say whether the
+    user may search the `payloads` (arguments and error messages) and `attributes` of runs.
     """
     term = term.strip()
     named, colon, rest = term.partition(":")
@@ -260,13 +257,11 @@ class OpenApproval(NamedTuple):
 
 
 def waits_for_approval() -> Q:
-    """Build a filter for the runs that are waiting for someone to approve an agent's tool call.
-
-    The prefix of `wait_topic` is matched with a range, because its index cannot serve LIKE. A run that waits
-    for several things has the topic "any", so it is recognized by its published approval request instead.
-    """
+    """Build a filter for the runs that are waiting for someone to approve an agent's tool call."""
     topic = APPROVAL_TOPIC
+    # Match the prefix with a range, because the index on `wait_topic` cannot serve LIKE.
     one = Q(wait_topic__gte=topic, wait_topic__lt=topic + LAST_LETTER, wait_topic__startswith=topic)
+    # A run that waits for several things has the topic "any", so look for its approval request instead.
     asks = Exists(Event.objects.filter(workflow_id=OuterRef("pk"), key=APPROVAL_EVENT).exclude(value="[]"))
     return Q(status=Status.WAITING) & (one | Q(asks, wait_topic="any"))
 
@@ -359,15 +354,13 @@ class ChosenRuns:
         return rows
 
     def _build_condition(self, name: str, value: str, using: str) -> Any:
-        """Return the query condition for the URL filter `name=value`, or None if nothing can match.
-
-        In the list of retrying runs, a text search also matches the failing step's name or error class.
-        """
+        """Return the query condition for the URL filter `name=value`, or None if nothing can match."""
         condition = FILTERS[name].condition(value, self.at, using)
         if name == "since" and condition is not None:
             return condition | self.at_any_age
         if name != "q" or self.filters.get("status") != RETRYING:
             return condition
+        # In the list of retrying runs, a text search also matches the failing step's name or error class.
         kind, _colon, text = value.partition(":")
         is_text = kind in ("error", "contains", "text") and text.strip()
         return condition | _is_retrying(text.strip()) if is_text else condition

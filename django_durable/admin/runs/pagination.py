@@ -30,16 +30,12 @@ class BoundedPaginator(Pages):
         return ids
 
     def _split_by_age(self) -> list[QuerySet[Any]]:
-        """Return the list as two querysets, recent runs and older ones, so that each can use its own index.
-
-        A slow search covers only recent runs and a few older ones, such as those that are unfinished. In a
-        single query, PostgreSQL might scan all runs to find the older ones.
-
-        Return a single queryset if the search isn't limited in this way, or isn't sorted newest first.
-        """
+        """Split the queryset into recent and older runs if that lets each part use its own index."""
         rows: Any = self.object_list
         if "is_recent" not in rows.query.annotations or rows.query.order_by[:1] != ("-created_at",):
             return [rows]
+        # A slow search covers only recent runs and a few older ones, such as those that are unfinished. In a
+        # single query, PostgreSQL might scan all runs to find the older ones.
         return [rows.filter(is_recent=True), rows.filter(at_any_age=True, is_recent=False)]
 
     @cached_property

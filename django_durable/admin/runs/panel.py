@@ -119,9 +119,9 @@ class RowPages:
         return _reverse_page(self.site, model, pk)
 
     def _list_visible_prefixes(self, model: type[Model]) -> list[str]:
-        """Return the model's row key prefixes, such as "shop.order:", for the current tenant and database.
+        """Return the prefixes, such as "shop.order:", with which runs refer to instances of this model.
 
-        The list is empty unless the user may view the model in this admin site.
+        They depend on the current tenant and database. Return [] if the user may not view the model.
         """
         is_visible = self.site.is_registered(model) and self.site.get_model_admin(
             model

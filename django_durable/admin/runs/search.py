@@ -70,10 +70,9 @@ def has_argument(name: str, value: str) -> Q:
 
 
 def _search_input(text: str, in_call: Q, in_message: Callable[[Func, Func], Q]) -> Q:
-    """Build a query condition for the runs whose stored arguments contain `text` and pass a stricter test.
+    """Build a filter for the runs whose serialized arguments contain `text` and match a given condition.
 
-    For ordinary runs, that test is the condition `in_call`. Celery tasks store their arguments inside a
-    message, so their condition is built by `in_message(args, kwargs)`, from SQL expressions for both parts.
+    The condition is `in_call` for ordinary runs, and `in_message(args, kwargs)` for Celery tasks.
     """
     messages = [
         When(

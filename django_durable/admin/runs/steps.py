@@ -319,18 +319,12 @@ class Steps:
             row.bars.append(TimelineBar(started, end, kind))
 
     def _find_awaited(self, kind: str) -> str | None:
-        """Return the topic, event or run that the run is or was last waiting for.
-
-        Return None unless the wait is of this `kind`, such as "message" or "event".
-        """
+        """Return what the run last waited for, or None if that isn't of this `kind`, such as "event"."""
         waits_for, _space, what = self.history.wait_topic.partition(" ")
         return what if waits_for == kind else None
 
     def _build_last_row(self, rows: list[StepRow]) -> StepRow | None:
-        """Return a final timeline row, such as "Running" or "Queued", for the time since the last record.
-
-        Return None if the timeline needs no such row.
-        """
+        """Return a timeline row for the run's current state, such as "Queued", if one is needed."""
         history, status = self.history, self.run.status
         begin = history.last_progress
         detail = self._find_awaited("message") or self._find_awaited("event") or ""

@@ -1,4 +1,4 @@
-"""Tracks a Celery task's current attempt, and handles the adapter's transactions and lost connections."""
+"""Tracks the current attempt of a Celery task, and provides transactions and retries for saving its state."""
 
 from __future__ import annotations
 
@@ -85,10 +85,9 @@ def executing(attempt: Attempt) -> Iterator[Attempt]:
 
 
 def describe_retry(reason: BaseException, message: Message, delay: float | None = None) -> AttemptRecord:
-    """Return the dict that is stored as the step's result when an attempt of a Celery task ends in a retry.
+    """Return the dict to record for a Celery task's attempt that ends in a retry.
 
-    `reason` is the exception that caused the retry, and `message` is the Celery message of the next attempt.
-    The retry is due after `delay` seconds. That defaults to the time left until the message's `eta`, if any.
+    The next attempt executes `message`, after `delay` seconds or else at the message's `eta`.
     """
     eta = message.get_time("eta") if delay is None else None
     cause = getattr(reason, "exc", None)
@@ -104,12 +103,9 @@ def describe_retry(reason: BaseException, message: Message, delay: float | None 
 
 
 def is_interruption(error: BaseException) -> bool:
-    """Return whether `error` is a temporary problem, after which the adapter can repeat its own query.
-
-    That means a transient database error, or a soft time limit that fires after the task's function has
-    ended. Neither is a failure of the task.
-    """
+    """Return whether `error` is a temporary problem, such as a lost connection, not a task's failure."""
     if isinstance(error, SoftTimeLimitExceeded):
+        # A soft time limit doesn't fail the task if it fires after the task's function has ended.
         attempt = current_attempt.get()
         return attempt is not None and attempt.is_concluding
     return isinstance(error, TransactionLost) or integration.is_transient(error)
@@ -161,10 +157,9 @@ def _keep_trying(action: Callable[[], R]) -> R:
 
 @contextmanager
 def result_transaction(using: str) -> Iterator[None]:
-    """Run the block in a transaction that includes any writes to Celery's result backend.
+    """Run the block in a transaction that, unlike a task's `atomic()`, includes result backend writes.
 
-    By contrast, a task's own `atomic()` block doesn't include those writes, which commit immediately. Nested
-    calls share one transaction. Raise TransactionLost if the block fails and the connection has been closed.
+    Nested calls share one transaction. Raise TransactionLost if the block fails on a closed connection.
     """
     if _transaction_on.get() == using:
         yield

@@ -30,13 +30,11 @@ class AMQP(amqp.AMQP):  # type: ignore[misc]
         return send_to_its_queue
 
     def _has_moved(self, queue: Any, exchange: Any, routing_key: str | None) -> bool:
-        """Return whether a message is routed to a queue in CELERY_DURABLE_QUEUES, and so goes to PostgreSQL.
-
-        The exchange and routing key take precedence, because in a retry `queue` is merely the default queue.
-        """
+        """Return whether a message is routed to one of the PostgreSQL queues in CELERY_DURABLE_QUEUES."""
         moved = get_moved_queues(self.app)
         if not exchange and getattr(queue, "exchange", None) and queue.exchange.type != "direct":
             exchange = queue.exchange
+        # Try the exchange and routing key first, because in a retry `queue` is merely the default queue.
         if routing_key and (name := getattr(exchange, "name", exchange)):
             with kombu.Connection(transport=TRANSPORT) as connection:
                 try:

@@ -27,13 +27,9 @@ PUNCTUATION = re.compile(r"[][(),'\"]")  # JSON turns tuples into lists, and key
 
 @dataclass
 class Message:
-    """A Celery task message in a JSON-compatible form, which is stored as the arguments of a run.
+    """A Celery task message in a JSON-compatible form, which is stored as the arguments of a run."""
 
-    A JSON body is split into `args`, `kwargs` and the canvas (chains and callbacks), so that the admin can
-    show, redact and edit them. Any other body, such as a pickle, stays encoded in `envelope` until the task
-    executes. In that case, `args` and `kwargs` hold Celery's `argsrepr` and `kwargsrepr` strings.
-    """
-
+    # The task's arguments if the body is JSON, otherwise Celery's `argsrepr` and `kwargsrepr` strings.
     args: Any
     kwargs: Any
     envelope: dict[str, Any]
@@ -49,8 +45,10 @@ class Message:
             envelope = json.loads(typed_json.dumps(envelope))
         headers, body = envelope["headers"], published["body"]
         if envelope["content-type"] == "application/json" and not headers.get("compression"):
+            # Split the body, so that the admin can show, redact and edit its parts.
             args, kwargs, canvas = json.loads(body)
             return cls(args, kwargs, envelope | {"canvas": canvas})
+        # Any other body, such as a pickle, stays encoded until the task executes.
         envelope["body"] = b64encode(ensure_bytes(body)).decode()
         return cls(headers.get("argsrepr"), headers.get("kwargsrepr"), envelope)
 
@@ -59,11 +57,11 @@ class Message:
 
     @cached_property
     def headers(self) -> dict[str, Any]:
-        """The message's headers, with the dates, decimals and UUIDs that kombu encoded as JSON restored."""
+        """The message's headers, decoded to Python values such as dates, decimals and UUIDs."""
         return dict(typed_json.loads(json.dumps(self.envelope["headers"])))
 
     def get_header(self, name: str) -> Any:
-        """Return one decoded header, or None. Scalar values need no decoding, so they skip it."""
+        """Return the decoded value of one header, or None if it is missing."""
         value = self.envelope["headers"].get(name)
         return self.headers[name] if isinstance(value, dict | list) else value
 

@@ -37,10 +37,9 @@ def expires_after(seconds: float | None) -> Any:
 
 
 class Result(models.Model):
-    """A key-value row of Celery's result backend. It usually holds a task's state or a saved GroupResult.
+    """A key-value row of Celery's result backend, such as a task's state or a saved GroupResult.
 
-    The adapter also stores two kinds of markers here: one for a revoked task id, and one for a failed run
-    whose failure has yet to be reported to Celery.
+    Other rows record that a task was revoked, or that Celery hasn't been told about a run's failure yet.
     """
 
     key = models.TextField(primary_key=True)

@@ -1,7 +1,4 @@
-"""Finds the project's Celery app and reads its setup. This module doesn't need Django's models.
-
-Celery's `current_app` is the app that was created last, which may only be a client of another service.
-"""
+"""Finds the project's Celery app and reads its setup. This module doesn't need Django's models."""
 
 from __future__ import annotations
 
@@ -30,6 +27,7 @@ def get_app() -> Any:
 
     If several are, prefer Celery's current app. If none is, return the current app anyway.
     """
+    # The current app is the one that was created last, which may only be a client of another service.
     current = _state.get_current_app()
     if current in _adapter_apps or uses_adapter(current):
         _adapter_apps.add(current)

@@ -121,11 +121,7 @@ def _walk_options(value: Any) -> Iterator[Any]:
 
 
 def _check_may_start(attempt: Attempt) -> None:
-    """Raise Cancel if the Celery task is revoked or has expired.
-
-    If the result backend has no row for the task yet, note that in `attempt.missing_key`, which saves a query
-    when the result is stored.
-    """
+    """Raise Cancel if the Celery task is revoked or has expired."""
     message, backend = attempt.message, attempt.task.backend
     note = revocations.PREFIX + message.id
     key = backend.get_key_for_task(message.id) if isinstance(backend, Backend) else None
@@ -134,6 +130,7 @@ def _check_may_start(attempt: Attempt) -> None:
         raise Cancel(revocations.REASON)
     if (expires := message.get_time("expires")) and expires < datetime.now(UTC):
         raise Cancel(EXPIRED)
+    # Knowing that the result backend has no row for the task saves a query when the result is stored.
     attempt.missing_key = None if key in found else key
 
 
@@ -194,8 +191,7 @@ def _fail(attempt: Attempt, request: dict[str, Any], error: Exception) -> NoRetu
 def handle_error(error: BaseException, message: Message, idempotency_key: str) -> AttemptRecord | None:
     """Handle an error that Celery never saw, such as the death of the process that executed the task.
 
-    If the task should run again, return a dict that describes the retry, to be stored as the step's result.
-    Otherwise, store a marker so that the failure is reported to Celery later, and return None.
+    Return a dict that describes the next attempt, or None to let the task fail.
     """
     with executing(create_attempt(message, idempotency_key)) as attempt:
         if (loss := translate_loss(error)) is not None:
@@ -203,7 +199,7 @@ def handle_error(error: BaseException, message: Message, idempotency_key: str) -
             has_limit = any(limits.get_time_limits(attempt.task, message.headers.get("timelimit")))
             if ending := redelivery.choose_next_attempt(attempt, loss, by_default=not has_limit):
                 return ending
-        outcomes.note_unreported(attempt)
+        outcomes.note_unreported(attempt)  # The failure is reported to Celery later.
     return None
 
 

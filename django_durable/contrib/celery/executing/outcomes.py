@@ -50,11 +50,7 @@ def commit(
     result: dict[str, Any] | None = None,
     writes: list[Callable[[], object]] | None = None,
 ) -> None:
-    """Save the outcome of a Celery task's attempt in the run's history, as a step's result or error.
-
-    `result` is a row for Celery's result backend. `writes` are functions that make further changes, such as
-    enqueuing the next task of a chain. Everything commits in one transaction.
-    """
+    """Save the outcome of a Celery task's attempt, its result backend row and other `writes` atomically."""
     context = integration.get_run_context()
     seconds = time.monotonic() - attempt.started
     error = outcome if isinstance(outcome, BaseException) else None
@@ -77,12 +73,10 @@ def commit(
 
 
 def rewrite_if_uncommitted(attempt: Attempt) -> None:
-    """Roll back a transaction that a Celery task left open, and save the outcome that was written in it.
-
-    This stores the task's result and enqueues its successors again, but doesn't call its hooks again. Nothing
-    is duplicated if one of those hooks has committed the transaction.
-    """
+    """Save a Celery task's outcome again if it was written in a transaction that the task left open."""
     if attempt.uncommitted is not None:
+        # Roll back, then store the result and enqueue the next tasks again, without calling the task's hooks.
+        # Nothing is duplicated if one of those hooks has committed the transaction.
         integration.call_package_code(integration.reset_connections)
         if isinstance(attempt.outcome, dict) or attempt.uncommitted_reports:
             keep_trying(attempt.uncommitted)
@@ -144,10 +138,7 @@ def forget_unreported(run_id: str) -> None:
 
 
 class TraceInfo(trace.TraceInfo):  # type: ignore[misc]
-    """Records a task's failure before Celery's tracer handles it.
-
-    Celery's handling is skipped if the attempt already has an outcome, or will be repeated.
-    """
+    """Extends Celery's TraceInfo to record a task's failure in its run before Celery handles it."""
 
     def handle_failure(self, task: Any, req: Any, *args: Any, **kwargs: Any) -> Any:
         if (attempt := current_attempt.get()) is None:
@@ -163,10 +154,9 @@ class TraceInfo(trace.TraceInfo):  # type: ignore[misc]
 
 
 class TaskBackend(Proxy):  # type: ignore[misc]
-    """A proxy for a task's result backend that keeps Celery's task state consistent with the task's run.
+    """A proxy for Celery's result backend that keeps a task's stored state consistent with its run.
 
-    For example, it commits a result together with the attempt's step, and drops state updates from a worker
-    that no longer owns the run.
+    For example, it ignores state updates from a worker that no longer owns the run.
     """
 
     @staticmethod
@@ -213,7 +203,7 @@ class TaskBackend(Proxy):  # type: ignore[misc]
 
 
 def _find_attempt(request: Any) -> Attempt | None:
-    """Return the current attempt if `request` belongs to it, or None, for example for an eager subtask."""
+    """Return the current attempt if this Celery request belongs to it, otherwise None."""
     attempt = current_attempt.get()
     if attempt is None or request is None or request.id != attempt.message.id or request.is_eager:
         return None

@@ -14,11 +14,8 @@ PREFORK = ("prefork", "processes", "celery.concurrency.prefork:TaskPool")
 
 
 def asks_for_prefork(app: Any) -> bool:
-    """Return whether the project explicitly sets Celery's `worker_pool` to prefork.
-
-    Prefork is also Celery's default, but following that would make `--slots 200` start 200 processes
-    unexpectedly.
-    """
+    """Return whether the project explicitly sets Celery's `worker_pool` to prefork."""
+    # Ignore Celery's default, which is also prefork, or `--slots 200` would unexpectedly start 200 processes.
     return app.conf.worker_pool in PREFORK and is_set(app, "worker_pool")
 
 
@@ -54,13 +51,10 @@ def is_prefork_worker() -> bool:
 
 
 def get_isolation(has_time_limit: bool) -> integration.Isolation:
-    """Return the `isolated` option for an attempt's step, which says where the task is executed.
-
-    "reuse" means a pooled process, True a new one, and False this process, where time limits don't apply.
-    """
+    """Return where to execute a Celery task: a pooled process ("reuse"), a new one (True) or here (False)."""
     if is_prefork_worker():
         return "reuse"
     if not (has_time_limit and integration.can_fork()):
-        return False
+        return False  # Time limits aren't enforced in this process.
     # With "reuse", drain() executes the step in the test's process, where it sees the test's rows and mocks.
     return "reuse" if integration.is_draining.get() or asks_for_prefork(get_app()) else True

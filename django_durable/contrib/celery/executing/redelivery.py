@@ -35,9 +35,7 @@ def choose_next_attempt(
 ) -> AttemptRecord | None:
     """Decide whether to execute a task again after it exceeded its time limit or its process died.
 
-    Return a dict that describes the next attempt, or None to let the task fail. The decision follows task
-    options such as `acks_late`. With `by_default=True`, a task whose process died is repeated a few times
-    even without such options.
+    Return a dict that describes the next attempt, or None to let the task fail.
     """
     task = attempt.task
     if is_forbidden(task):
@@ -52,6 +50,7 @@ def choose_next_attempt(
     max_repeats = integration.settings().max_recovery_attempts
     if is_wanted:
         return _redeliver(attempt, error, max_repeats)
+    # With `by_default`, repeat the task a few times even without options such as `acks_late`.
     # A task that refuses repeats gets here only if it hasn't begun.
     if isinstance(error, WorkerLostError) and (by_default or refuses_repeats(task)):
         return _redeliver(attempt, error, min(DEFAULT_REPEATS, max_repeats))

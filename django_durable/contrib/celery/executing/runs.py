@@ -78,11 +78,7 @@ def send(message: Message) -> None:
 
 
 def _enqueue_for_caller(message: Message) -> None:
-    """Enqueue a Celery message for code outside a task, such as a view. Retry once after a lost connection.
-
-    If a run with the task's id already exists, the first try may have succeeded, so re-raise the connection
-    error instead of retrying.
-    """
+    """Enqueue a Celery message sent from outside a task, retrying once if the connection is lost."""
     try:
         enqueue(message, None)
     except Error as error:
@@ -95,13 +91,9 @@ def _enqueue_for_caller(message: Message) -> None:
 
 
 def enqueue(message: Message, sender: str | None, insert: Callable[..., object] = Enqueuer.enqueue) -> str:
-    """Enqueue a run for a Celery message, and return the run's id.
-
-    The run gets the task's id, with a suffix if that id is already in use.
-
-    If another task sent the message, `sender` is the idempotency key of that task's attempt. This prevents a
-    duplicate run if the attempt is repeated after a crash.
-    """
+    """Enqueue a run for a Celery message, and return the run's id, which is based on the task's id."""
+    # If a task sent the message, `sender` is the idempotency key of its attempt. Storing it prevents a
+    # duplicate run if that attempt is repeated after a crash.
     sent_by = {} if sender is None else {"sent_by": sender}
     attributes = sent_by | ({"shadow": str(shadow)} if (shadow := message.get_header("shadow")) else {})
     run_at, expires_at = _convert_times(message)

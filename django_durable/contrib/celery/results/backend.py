@@ -77,11 +77,9 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
     supports_result_compression = True
 
     def on_task_call(self, producer: Any, task_id: str) -> None:
-        """Raise ImproperlyConfigured if a leftover broker URL would send the task elsewhere than PostgreSQL.
-
-        That happens if the app has connected before `ignore_broker_url()` could be applied.
-        """
+        """Raise ImproperlyConfigured if a broker URL would divert a task that is meant for PostgreSQL."""
         connection = producer.connection
+        # This happens if the app connected before ignore_broker_url() could be applied.
         if connection.uri_prefix and project.has_transport(self.app) and self._is_default(connection):
             raise ImproperlyConfigured(LEFTOVER_URL.format(connection.transport_cls))
 
@@ -125,15 +123,10 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         _commit_at_once(lambda: get_rows(Result).filter(key=key).delete())
 
     def exception_safe_to_retry(self, exc: Exception) -> bool:
-        """Tell Celery whether to try reading or storing a result again after it failed with `exc`.
-
-        Return True for a temporary database error, unless the caller is inside `atomic()`. Before returning
-        True, discard the database connection, so that the next attempt opens a new one.
-
-        Celery calls this if `result_backend_always_retry` is set.
-        """
+        """Tell Celery whether to retry a query that raised `exc`, if `result_backend_always_retry` is on."""
         if not integration.is_transient(exc) or has_atomic_block():
             return False
+        # Make the next attempt open a new connection.
         allow_on_event_loop(integration.discard_connection)(get_results_alias())
         return True
 
@@ -174,13 +167,9 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         return wait.iterate(_read_on_thread(results) if is_hidden else results)
 
     def _prepare_wait(self, task_ids: Iterable[str], timeout: float | None) -> bool:
-        """Return whether a second database connection is needed to wait for these tasks' results.
+        """Return whether waiting for these results needs a second connection, as under REPEATABLE READ.
 
-        It is needed if a task is unfinished and the caller is in a transaction that can't see later commits,
-        as under REPEATABLE READ.
-
-        Raise TimeoutInTransaction if the caller is in a transaction and would wait for an unfinished task
-        without a timeout, or for a task that can't start until that transaction commits.
+        Raise TimeoutInTransaction if waiting inside the caller's transaction could hang.
         """
         if not has_atomic_block():
             return False
@@ -236,11 +225,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
                 get_rows(Chord).filter(id=request.group).update(is_sent=is_sent, expires_at=expires_at)
 
     def _send_body(self, chord_id: str, body: Any, reports_failure: bool) -> bool:
-        """Enqueue a chord's callback (`body`) with its header tasks' results. Return whether it was sent.
-
-        If a header task has failed or the callback can't be sent, mark the callback as failed. With
-        `reports_failure=False`, a failed header task leaves the callback's state unchanged.
-        """
+        """Enqueue a chord's callback (`body`) with its header tasks' results. Return whether it was sent."""
         members = get_rows(ChordMember).filter(chord=chord_id)
         try:
             with allow_join_result(), transaction.atomic(members.db):
@@ -251,6 +236,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         except Exception as error:
             if is_interruption(error):
                 raise
+            # ChordError means that a header task has failed. Any other error always fails the callback.
             if reports_failure or not isinstance(error, ChordError):
                 extra = {"event": "chord_failed"}
                 logger.error("Chord %s has failed", chord_id, exc_info=not integration.redacts(), extra=extra)

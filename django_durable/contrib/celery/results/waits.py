@@ -85,8 +85,7 @@ class ResultWait:
     def lend_slot(self) -> None:
         """Let other runs use the waiting task's worker slot, unless the wait has only just begun.
 
-        Pass this method to Celery as `on_interval`, so that it is called between polls for the result. It
-        also calls the caller's own `on_interval` callback.
+        Celery calls this between polls for the result, as its `on_interval` callback.
         """
         if self._on_interval is not None:
             self._on_interval()

@@ -133,10 +133,10 @@ def _read_tasks(condition: Q) -> Iterator[tuple[WorkflowStatus, Message]]:
 
 
 def _describe(node: Node, run: WorkflowStatus, message: Message, *, safe: bool = False) -> dict[str, Any]:
-    """Describe a task like Celery's `Request.info()`. Arguments are only decoded if they are JSON."""
+    """Return a dict that describes a task, in the format of Celery's `Request.info()`."""
     if safe:
         args, kwargs = message.headers.get("argsrepr"), message.headers.get("kwargsrepr")
-    else:
+    else:  # Only JSON arguments are decoded. For other formats, these fields hold their repr().
         args, kwargs = typed_json.loads(json.dumps([message.args, message.kwargs]))
     pid = next((each.pid for each in node.executors if each.id == run.executor_id), None)
     delivery = {"priority": message.priority, "redelivered": message.envelope.get("redelivered", False)}
@@ -215,12 +215,10 @@ def _list_queues(node: Node, **_: Any) -> list[dict[str, Any]]:
 
 
 def _list_revoked(node: Node, **_: Any) -> list[str]:
-    """Return the ids of recently revoked tasks.
-
-    The stored revocations alone aren't enough, because each is deleted once its run has been cancelled.
-    """
+    """Return the ids of recently revoked tasks."""
     notes = get_rows(Result).filter(key__startswith=revocations.PREFIX, expires_at__gt=Now())
     ids = {key.removeprefix(revocations.PREFIX) for key in notes.values_list("key", flat=True)}
+    # Include cancelled runs, because a revocation is deleted once its run has been cancelled.
     since = Now() - timedelta(seconds=REVOKE_EXPIRES)
     for tasks in _select_tasks(status=Status.CANCELLED, completed_at__gt=since):
         ids |= {attributes.get("task_id", pk) for pk, attributes in tasks.values_list("pk", "attributes")}
