@@ -251,7 +251,7 @@ class StepDeclaration:
             check_template("limit_key", self.limit_key, get_signature(self.function).parameters, self.title)
 
     def get_key_and_cost(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> tuple[str, int]:
-        """Return (limit key, cost) for a call: the name of its rate limit, and the units per attempt."""
+        """Return the limit key of a step call, and how many units of its rate limit each attempt uses."""
         key, cost = self.limit_key, self.cost
         if is_template(key):
             key = str(key).format_map(_bind_arguments(self.function, args, kwargs))
@@ -261,7 +261,7 @@ class StepDeclaration:
 
     @property
     def path(self) -> str:
-        """The path "module:name", which a run stores so that it can later call this step to undo another."""
+        """The step's import path, "module:name", which is stored when it is used as an `undo`."""
         return f"{getattr(self.function, '__module__', '')}:{self.name}"
 
     @property
@@ -292,10 +292,9 @@ class StepDeclaration:
         return explain_mismatch(self.function, len(args), (*kwargs, *supplied))
 
     def get_undo_parameters(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> dict[str, Any]:
-        """Return {name: default or None} for the extra parameters to fill in when this step undoes another.
+        """Return which of `step_result` and `step_idempotency_key` this undo step takes but wasn't given.
 
-        An undo step may declare `step_result` and `step_idempotency_key` to receive the original step's
-        result and idempotency key. Parameters that `args` or `kwargs` already supply are left out.
+        The result maps each name to the parameter's default, or to None if it has none.
         """
         parameters = get_signature(self.function).parameters
         given = {*kwargs, *self.parameters[: len(args)]}
@@ -505,13 +504,11 @@ class Registry:
             self._declared[name] = declaration
 
     def add_task_names(self, names: Sequence[str], path: str) -> None:
-        """Map a task's custom name and aliases to its dotted path.
-
-        The task's declaration isn't added to the registry until it is first looked up.
-        """
+        """Map a task's custom name and aliases to its dotted path."""
         for name in names:
             _check_name("task name", name)
             self._check_duplicate(name, path)
+        # The task's declaration isn't registered until it is first looked up.
         task_paths.add(path)
         self._task_paths.update(dict.fromkeys(names, path))
 

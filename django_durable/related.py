@@ -58,17 +58,13 @@ class Runs:
             self._connect(model)
 
     def _connect(self, sender: type[models.Model], **kwargs: Any) -> None:
-        """Connect the signal receivers that cancel a model instance's runs when the instance is deleted.
-
-        They are connected for each model that has this `Runs` attribute, and for its parent and proxy models.
-        A row can be deleted through any of those, and Django then sends the signals with that model as the
-        sender.
-        """
+        """Connect the signal receivers that cancel a model instance's runs when the instance is deleted."""
         concrete = sender._meta.concrete_model  # This is None until the class is complete.
         family = list(iter_subclasses(concrete)) if concrete else []
         owners = {
             each._meta.concrete_model for each in family if getattr_static(each, self.name, None) is self
         }
+        # A row can be deleted through a parent or proxy model, which Django then uses as the sender.
         for model in family:
             if model._meta.concrete_model in owners:
                 _cancelling.add(model)
@@ -111,10 +107,7 @@ class Runs:
 
 
 class OuterRowKey(models.Func):
-    """An SQL expression that builds a key such as "shop.order:7" for the outer query's row.
-
-    The prefix, here "shop.order:", is item `index` of `list_prefixes()` for the database being queried.
-    """
+    """An SQL expression that builds a key such as "shop.order:7" for the outer query's row."""
 
     template = "%(expressions)s"
     arg_joiner = " || ',' || "
@@ -122,7 +115,7 @@ class OuterRowKey(models.Func):
 
     def __init__(self, model: type[models.Model], index: int) -> None:
         super().__init__(*map(build_text_of_column, model._meta.pk_fields))
-        self.model, self.index = model, index
+        self.model, self.index = model, index  # `index` selects one of list_prefixes().
 
     def as_sql(self, compiler: Any, connection: Any, *args: Any, **kwargs: Any) -> Any:
         pk, params = super().as_sql(compiler, connection)
@@ -140,13 +133,10 @@ def _collect_key(sender: type[models.Model], instance: models.Model, using: str,
 
 
 def _cancel_runs(using: str, **kwargs: Any) -> None:
-    """Cancel the runs that are linked to deleted model instances. This is a post_delete receiver.
-
-    Its first call handles all the instances of a bulk or cascading delete. They are known by then, because
-    Django sends every pre_delete signal first.
-    """
+    """Cancel the runs that are linked to deleted model instances. This is a post_delete receiver."""
     from django_durable.runs.deleted_rows import cancel_runs_about
 
+    # Django sends every pre_delete signal first, so the first call handles a whole bulk or cascading delete.
     deleted = _deleting.pop(compat.get_atomic_block(connections[using]), {})
     cancelling = set(expand_row_keys(key for key, cancels in deleted.items() if cancels))
     if keys := [key for key in deleted if key in cancelling]:

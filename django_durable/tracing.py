@@ -123,11 +123,9 @@ def _end_enqueue_span(ids: list[str], name: str, queue: str, **_: Any) -> None:
 
 
 def _record_error(span: Span, error: BaseException) -> None:
-    """Mark an OpenTelemetry span as failed, and attach the redacted error to it.
-
-    A ControlFlow exception other than Fail, such as Suspended, isn't a failure, so only its name is noted.
-    """
+    """Mark an OpenTelemetry span as failed, and attach the redacted error to it."""
     if isinstance(error, ControlFlow) and not isinstance(error, Fail):
+        # An exception such as Suspended isn't a failure.
         span.set_attribute("durable.left_by", type(error).__name__)
         return
     context = enclosing_workflow()

@@ -36,7 +36,7 @@ def own() -> Serializer:
 
 
 def covers_errors() -> bool:
-    """Return whether the configured serializer also encodes errors, which suggests that it encrypts."""
+    """Return whether DURABLE["SERIALIZER"] is used for stored errors too, typically to encrypt them."""
     return bool(getattr(own(), "covers_errors", False))
 
 

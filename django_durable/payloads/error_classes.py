@@ -189,18 +189,14 @@ def create_error(kind: type, args: tuple[Any, ...] = ()) -> Any:
 
 @dataclass
 class Parts:
-    """The stored form of an object that an exception holds, similar to the result of `__reduce__()`.
+    """The data needed to rebuild an object that is attached to an exception, as in `__reduce__()`."""
 
-    `path` names the object's class. `new` holds the arguments for its `__new__()`, or for the class itself if
-    `call` is true. `state` holds the object's attributes, `items` its list items and `pairs` its dict items.
-    """
-
-    path: str
-    call: bool
-    new: list[Any]
-    state: Any = None
-    items: list[Any] = field(default_factory=list)
-    pairs: list[tuple[Any, Any]] = field(default_factory=list)
+    path: str  # the import path of its class
+    call: bool  # whether `new` is passed to the class itself, rather than to its __new__()
+    new: list[Any]  # the arguments that create it
+    state: Any = None  # its attributes
+    items: list[Any] = field(default_factory=list)  # its list items
+    pairs: list[tuple[Any, Any]] = field(default_factory=list)  # its dict items
     texts: dict[str, str] = field(default_factory=dict)  # what "str" and "repr" returned, if known
 
 
@@ -233,9 +229,9 @@ class StandIn:
 
 
 def create(parts: Parts, *, is_registered: bool) -> Any:
-    """Create an object that a recorded error holds, or a `StandIn` if its class isn't safe to instantiate.
+    """Instantiate an object from a stored error, or a placeholder (`StandIn`) if that would be unsafe.
 
-    `fill()` adds its state afterwards, because the state may refer back to the object.
+    Call `fill()` afterwards to set its attributes, which may refer back to the object.
     """
     kind: Any = _find(parts.path)
     if kind in CONSTRUCTORS:
@@ -277,10 +273,7 @@ def fill(value: Any, parts: Parts) -> None:
 
 
 def _get_members(parts: Parts, attributes: dict[str, Any], base: type) -> Any:
-    """Return the contents with which to rebuild a UserDict or UserList that a stored error holds.
-
-    `base` is the container type, such as dict. For any other object, return an empty container of that type.
-    """
+    """Return the contents of a stored UserDict or UserList, or an empty container for any other object."""
     kind, data = _find(parts.path), attributes.get("data")
     return data if kind is not None and issubclass(kind, (*WRAPPERS,)) and type(data) is base else base()
 

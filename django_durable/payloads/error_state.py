@@ -197,10 +197,8 @@ class ObjectWriter:
         return shown
 
     def _forget(self, count: int) -> None:
-        """Unregister all but the first `count` serialized objects, so that later data can't refer to them.
-
-        This is needed when the value that contained them is left out of the record.
-        """
+        """Forget the objects serialized after the first `count`, because their data has been discarded."""
+        # Otherwise, a later occurrence of one would be written as a reference to the missing data.
         for forgotten in self._objects[count:]:
             del self._numbers[id(forgotten)]
         del self._objects[count:]

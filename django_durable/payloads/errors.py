@@ -188,22 +188,15 @@ def read_metadata(text: str) -> Data:
 def restore(text: str, *, in_body: bool = False) -> BaseException:
     """Rebuild a stored error with its original type if possible, or else as StepFailed.
 
-    Pass `in_body=True` if a workflow function may catch the error, so that its `except` clauses still match:
+    Pass `in_body=True` if a workflow function may catch the error. To keep its `except` clauses matching,
+    this imports the error's module, recreates a missing class, and preserves even types such as SystemExit.
 
-    * The error's module is imported if needed.
-    * Errors such as SystemExit keep their type.
-    * A missing class is replaced by one with the same name and bases.
-
-    A note on the error lists what couldn't be stored. Such attributes are omitted, and such arguments are
-    replaced by strings.
-
-    Inside a run, raise UnknownModel if the error contains an instance of a missing model. No other exception
-    is raised.
+    Attributes that couldn't be stored are omitted, and such arguments become strings. A note lists them.
     """
     data = _parse(text)
     try:
         return _rebuild(data, in_body=in_body)
-    except UnknownModel:
+    except UnknownModel:  # Raised only inside a run, if the error holds an instance of a missing model.
         raise
     except Exception:  # The record is damaged, so report the parts that are readable.
         return StepFailed(*_summarize(data))
@@ -231,13 +224,10 @@ def _get_relatives(error: BaseException) -> list[BaseException]:
 
 
 class _Description:
-    """Converts an exception to JSON data, with a limited number of its causes, contexts and sub-exceptions.
-
-    `level` is the number of StepRetriesExhausted errors that enclose this exception, normally 0. Less detail
-    is stored at higher levels.
-    """
+    """Converts an exception to JSON data, with a limited number of its chained and grouped exceptions."""
 
     def __init__(self, level: int) -> None:
+        # The number of StepRetriesExhausted errors around this one. Deeper errors keep less detail.
         self.level = level
         self.budget = SIZE_BUDGET
         self.left = RELATIVES
@@ -445,10 +435,7 @@ def _parse(text: str) -> Data:
 
 
 def _parse_outside(text: str) -> Data:
-    """Parse a stored error's outer JSON into a dict that always has a type, a message and a traceback.
-
-    Unlike `_parse()`, this doesn't decode the details that the project's serializer may have encrypted.
-    """
+    """Parse a stored error into a dict with a type, a message and a traceback, without decrypting it."""
     try:
         data = json.loads(text)
     except (RecursionError, TypeError, ValueError):

@@ -37,10 +37,7 @@ def list_labels(model: type[Model]) -> list[str]:
 
 
 def check_renamed_models() -> None:
-    """Check DURABLE["RENAMED_MODELS"], and raise ImproperlyConfigured if an entry is invalid.
-
-    Each old label must map to an installed model, and must not itself name a model with another table.
-    """
+    """Raise ImproperlyConfigured if an entry of DURABLE["RENAMED_MODELS"] is invalid."""
     for old, new in settings().renamed_models.items():
         model, namesake = find_model(old), _find_installed(old)
         entry = f"DURABLE['RENAMED_MODELS'] maps {old!r} to {new!r}"

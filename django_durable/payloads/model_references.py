@@ -176,22 +176,16 @@ def get_unfetched(value: Any) -> tuple[str, Any, str] | None:
 
 
 def get_stored(value: Any) -> tuple[str, Any, str] | None:
-    """Return the stored (model label, primary key, database) of a lazy model instance (`Reference`).
-
-    This identifies a row that isn't loaded yet, or whose primary key `delete()` has cleared. Return None for
-    any other instance or value.
-    """
+    """Return (model label, primary key, database) for an unloaded or deleted lazy instance, else None."""
+    # delete() clears the instance's primary key, but the reference still has it.
     if type(value) is Reference and (get_unfetched(value) or (value.pk is None and not value._state.adding)):
         return value._reference
     return None
 
 
 def restore_keys(args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
-    """Restore the primary keys of the lazy model instances that a step received and called `delete()` on.
-
-    Django's `delete()` clears the primary key, but a replay skips the step and so keeps it. The workflow must
-    see the same value in both cases.
-    """
+    """Restore the primary keys that a step cleared by calling `delete()` on its lazy model instances."""
+    # A replay skips the step, so the keys stay set. The first execution must see the same values.
     for value in (*args, *kwargs.values()):
         if get_unfetched(value) is None and (stored := get_stored(value)) is not None:
             for name, part in _name_key(value._meta.model, stored[1]).items():

@@ -83,14 +83,12 @@ def build_outline(value: Any, budget: int = MAX_VALUES) -> Outline:
 
 
 def _outline_in_order(length: int, members: Iterable[Any], budget: int) -> Outline:
-    """Summarize a sequence as a list of strings: its length, and then as many items as `budget` allows.
-
-    Each item gets half of the remaining budget, so the recursion ends even if the sequence contains itself.
-    """
+    """Summarize a sequence as a list of strings: its length, followed by its first few items."""
     outline = [f"[{length}"]
     for member in members:
         if len(outline) > budget:
             break
+        # Halving the budget ends the recursion even if the sequence contains itself.
         outline += build_outline(member, (budget - len(outline)) // 2)
     return outline
 
@@ -113,24 +111,18 @@ def _outline_unordered(collection: dict[Any, Any] | set[Any] | frozenset[Any], b
 
 
 def _outline_instance(instance: Model, budget: int) -> Outline:
-    """Summarize a model instance by its primary key alone, or as OPAQUE if it is unsaved.
-
-    The result is the same as for a `Reference` to the row, and doesn't change if the model is renamed.
-    """
+    """Summarize a model instance by its primary key, so that a replay can tell if it is the same row."""
     parts = tuple(vars(instance).get(field.attname) for field in instance._meta.pk_fields)
     if instance._state.adding or any(part is None for part in parts):
         return [OPAQUE]
+    # This matches the outline of a Reference to the row, even after the model is renamed.
     return _outline_in_order(1, [parts[0] if len(parts) == 1 else parts], budget)
 
 
 def _outline_record(record: Any, budget: int) -> Outline:
-    """Summarize a dataclass or named tuple argument as strings, so that a replay can tell if it changed.
-
-    Fields with defaults are ignored, because a deploy may add some, and they often hold caches or counters.
-    If any other field has a value that can't be compared, such as a connection, the whole object is treated
-    that way: the list then contains only the marker OPAQUE.
-    """
+    """Summarize a dataclass or named tuple argument as strings, so that a replay can tell if it changed."""
     kind = type(record)
+    # Ignore fields with defaults, because a deploy may add some, and they often hold caches or counters.
     if is_dataclass(kind):
         values = [
             _read_field(record, field.name)
@@ -142,6 +134,7 @@ def _outline_record(record: Any, budget: int) -> Outline:
         named = zip(kind._fields, tuple.__iter__(record), strict=False)
         values = [value for name, value in named if name not in defaults]
     outline = _outline_in_order(len(values), values, budget)
+    # If one field can't be compared, such as a connection, compare none of them.
     return [OPAQUE] * len(outline) if OPAQUE in outline else outline
 
 

@@ -20,10 +20,9 @@ def redacts() -> bool:
 
 
 def redacted(value: Any, workflow: str, what: str, step: str | None = None) -> Any:
-    """Pass a JSON-compatible value through the project's redaction function, and return what to display.
+    """Return a JSON value as it may be displayed, after applying the project's DURABLE["REDACT"] function.
 
-    If that function raises an exception, return a notice in place of the value. `what` is "input", "output"
-    or "error". `step` names the step that the value belongs to, and is None for the run's own values.
+    `what` says whether it is the "input", "output" or "error" of the run, or of `step` if one is given.
     """
     path = settings().redact
     if path is None:

@@ -89,23 +89,17 @@ def expand_row_keys(keys: Iterable[str], *, parents: bool = True) -> list[str]:
 
 
 def list_prefixes(model: type[Model], using: str) -> list[str]:
-    """Return the prefixes with which to find runs that are linked by `about=` to any row of this model.
-
-    A link is stored as a string such as "shop.order:7", whose prefix is "shop.order:". Parent models, child
-    models and former model names each add a prefix. `using` is the database that holds the rows.
-    """
+    """Return every prefix, such as "shop.order:", that the keys of this model's rows may have."""
+    # Parent models, child models and former labels each add a prefix.
     return expand_row_keys([_build_prefix(model, find_primary(model, using))])
 
 
 def list_keyed_models(model: type[Model]) -> list[type[Model]]:
-    """Return one model for each distinct primary key that an instance of `model` has.
-
-    That is usually just the concrete model. With multi-table inheritance, it is followed by each parent whose
-    table has a separate primary key. If several models share a key, only the first is listed.
-    """
+    """Return the concrete model, followed by each parent model that has a separate primary key."""
     model = model._meta.concrete_model or model
     by_root: dict[type[Model], type[Model]] = {}
     for each in (model, *model._meta.get_parent_list()):
+        # Of several models that share a primary key, keep only the first.
         by_root.setdefault(list_key_owners(each)[-1], each)
     return list(by_root.values())
 
@@ -131,13 +125,11 @@ def find_primary(model: type[Model], using: str | None, row: Any = None) -> str:
 
 
 class _UnloadedRow:
-    """Stands in for an unloaded row as the `instance` hint of a database router.
-
-    Most routers only read `_state.db`, which this object provides without a query.
-    """
+    """A placeholder for a model instance, passed to database routers to avoid fetching the real row."""
 
     def __init__(self, model: type[Model], using: str, reference: Model | None) -> None:
         self._meta, self._state, self._reference = model._meta, ModelState(), reference
+        # Most routers read only `_state.db`.
         self._state.db, self._state.adding = using, False
 
     @property  # type: ignore[misc]
@@ -162,11 +154,8 @@ def parse_row_key(key: str) -> tuple[type[Model], str] | None:
 
 
 def check_stored_key(key: str) -> None:
-    """Raise UnknownModel if a row identifier, such as "shop.order:7", names an obsolete model or database.
-
-    Runs store these identifiers for their `about=` option. If the model has been renamed since, for example,
-    a search for the row's runs would miss them.
-    """
+    """Raise UnknownModel if a key such as "shop.order:7" names a model or database that no longer exists."""
+    # With an obsolete key, a search for the row's runs would miss the run that stores it.
     if match := KEY.fullmatch(key):
         model = find_model(match["label"])
         if model is None or match["label"] not in _list_key_labels(list_key_owners(model)[0]):
@@ -176,7 +165,7 @@ def check_stored_key(key: str) -> None:
 
 
 def _list_key_labels(model: type[Model]) -> list[str]:
-    """List the current and former labels of a concrete model and of those that inherit its primary key."""
+    """List the current and former labels of a model, and of the subclasses that share its primary key."""
     return [
         _lower(label)
         for each in iter_subclasses(model)
@@ -198,12 +187,7 @@ def _build_prefix(model: type[Model], using: str) -> str:
 
 
 def _build_keys(row: Any, name: str) -> list[RowKey]:
-    """Return the strings, such as "shop.order:7", that identify `row`, a model instance or such a string.
-
-    There is normally one, plus one for each parent model with an independent primary key.
-
-    If `row` is invalid, raise InvalidOption for the option called `name`.
-    """
+    """Return the keys, such as "shop.order:7", that identify a row, or raise InvalidOption."""
     if type(row) is RowKey:
         return [row]
     if (reference := get_stored(row)) is not None:
@@ -226,6 +210,7 @@ def _build_keys(row: Any, name: str) -> list[RowKey]:
     except (ValidationError, ValueError):  # A binary field raises ValueError for invalid Base64.
         raise invalid(name, EXPECTED, f"{prefix}{pk}") from None
     with suppress(ReferenceLost):
+        # A parent model with a separate primary key identifies the row too.
         for parent in list_keyed_models(model)[1:]:
             if (pk := getattr(row, parent._meta.pk.attname, None)) is not None:
                 keys.append(build_key(parent, pk, using))
@@ -275,7 +260,7 @@ def _get_target(field: Field[Any, Any]) -> Field[Any, Any]:
 
 
 def _get_tenant(model: type[Model], alias: str) -> str:
-    """Return the row key prefix "<active schema>/" for a model in django-tenants' TENANT_APPS, or else ""."""
+    """Return "<active schema>/" if the model is in django-tenants' TENANT_APPS, otherwise ""."""
     config = model._meta.app_config
     names = {config.name, f"{type(config).__module__}.{type(config).__name__}"} if config else set()
     if names.isdisjoint(getattr(settings, "TENANT_APPS", ())):

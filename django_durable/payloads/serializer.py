@@ -124,13 +124,11 @@ def decode_call(text: str, tag: str) -> tuple[tuple[Any, ...], dict[str, Any]]:
 
 
 def _dump(value: Any, where: str, root: str, serializer: Serializer) -> str:
-    """Serialize a value, or raise NotSerializable or PayloadTooLarge.
-
-    In error messages, `where` describes the value, and `root` begins the path to its invalid part.
-    """
+    """Serialize a value, or raise NotSerializable or PayloadTooLarge."""
     try:
         text = serializer.dumps(value, where)
     except NotSerializable as error:
+        # In the message, `where` describes the value, and `root` begins the path to its invalid part.
         raise _locate(error, where, root) from error.__cause__
     except DurableError:
         raise

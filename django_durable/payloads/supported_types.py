@@ -29,7 +29,7 @@ StoredMoment = str | dict[str, str | int]
 
 
 def dump_moment(moment: datetime | time) -> StoredMoment:
-    """Return an ISO 8601 string for a datetime or time, or a dict that adds its zone's name or `fold`."""
+    """Serialize a datetime or time as an ISO 8601 string, or as a dict if its zone or fold needs one."""
     added = _dump_zone(moment.tzinfo)
     if moment.fold:
         added["fold"] = moment.fold
@@ -56,10 +56,7 @@ def _dump_zone(zone: tzinfo | None) -> dict[str, str | int]:
 
 
 def _dump_fixed_zone(zone: timezone) -> dict[str, str | int]:
-    """Return a `datetime.timezone` as a dict of its UTC offset in microseconds and its custom name, if any.
-
-    Return {} if it has no custom name and its offset is in whole seconds, since an ISO 8601 string suffices.
-    """
+    """Serialize a `datetime.timezone` as a dict, which is empty if an ISO 8601 offset describes it fully."""
     offset = zone.utcoffset(None)
     name, usual = zone.tzname(None), timezone(offset).tzname(None)
     written: dict[str, str | int] = {"offset": offset // timedelta(microseconds=1)}

@@ -21,7 +21,7 @@ LOG_ENTRY = ("message", "line", "column", "filename", "level_name", "domain_name
 
 
 class ErrorLog(list[SimpleNamespace]):
-    """Replaces the `error_log` of a restored lxml error, with one entry for each problem that lxml found."""
+    """A substitute for lxml's `error_log`, used when an lxml exception is rebuilt from the database."""
 
     def __str__(self) -> str:
         shown = "{filename}:{line}:{column}:{level_name}:{domain_name}:{type_name}: {message}"
@@ -82,16 +82,14 @@ class ResponseBody(BytesIO):
 
 
 def _write_response(error: Any) -> tuple[Any, ...]:
-    """Return the (url, code, message, headers, start of the body) to store for a urllib HTTPError.
-
-    Reading consumes the error's response, so give the error an in-memory copy of what was read.
-    """
+    """Return the (url, code, message, headers, start of the body) to store for a urllib HTTPError."""
     try:
         with error:
             body = error.file.read(TEXT)
     except Exception:
         body = b""
     parts = (error.filename, error.code, error.msg)
+    # Reading has consumed the response, so give the error an in-memory copy.
     error.__init__(*parts, error.hdrs, ResponseBody(body))
     error.close()
     return (*parts, dict(error.hdrs or {}), body)

@@ -102,15 +102,12 @@ UNREADABLE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueErro
 
 
 class ValueAtPath(NamedTuple):
-    """A nested value and its location in the data being serialized, for error messages.
-
-    `label` is the last part of its path, such as "[0]" or ".name". `depth` is its nesting level in the JSON.
-    """
+    """A nested value and its location in the data being serialized, for error messages."""
 
     value: Any
     parent: ValueAtPath | None
-    label: str
-    depth: int
+    label: str  # the last part of its path, such as "[0]" or ".name"
+    depth: int  # its nesting level in the JSON
 
     @property
     def path(self) -> str:
@@ -130,9 +127,9 @@ class ValueAtPath(NamedTuple):
 
 
 def to_tree(value: Any) -> Any:
-    """Convert a value to JSON's own types, or raise NotSerializable.
+    """Convert a value to nested lists, dicts and scalars that `json` can encode.
 
-    The error's `where`, which says what was being serialized, is left for the caller to fill in.
+    For an unsupported value, raise NotSerializable, whose `where` attribute the caller must set.
     """
     return _Builder(_Size()).build(value)
 
@@ -155,11 +152,8 @@ class _Size:
             raise PayloadTooLarge(self.where, self.total, self.limit)
 
     def add_members(self, members: list[Any], kinds: set[type]) -> None:
-        """Add the estimated JSON size of the simple values in `members`, such as strings, to the total.
-
-        Nested lists and dicts are skipped. `kinds` is the set of the types that occur in `members`.
-        """
-        for kind in kinds & SINGLE:
+        """Add the estimated JSON size of a container's items to the total, skipping nested containers."""
+        for kind in kinds & SINGLE:  # `kinds` has the types of the members.
             same = members if len(kinds) == 1 else [member for member in members if type(member) is kind]
             if kind in (str, bytes, bytearray):
                 self.add(sum(map(len, same)))
@@ -358,10 +352,9 @@ PLAIN_DECODER = json.JSONDecoder()
 
 
 def to_json(value: Any, where: str = ROOT, limit: int | None = None) -> str:
-    """Serialize a value to a JSON string.
+    """Serialize a value to JSON, or raise PayloadTooLarge if it would be far longer than `limit`.
 
-    Raise NotSerializable if the value can't be stored; the caller must fill in that error's `where`. Raise
-    PayloadTooLarge as soon as it is clear that the string would be far longer than `limit`.
+    For an unsupported value, raise NotSerializable, whose `where` attribute the caller must set.
     """
     if value is None:  # This is the most common result.
         return "null"

@@ -125,19 +125,14 @@ class LeftOut(NamedTuple):
 
 
 class ReadProgress:
-    """Tracks how far one claim has read its queue, and which runs its reads skip.
-
-    `full` has the limit keys and partitions that are skipped because they were already at their limits.
-    `left_out` has those that are skipped because the claim wouldn't currently choose any of their unread
-    runs.
-    """
+    """Tracks how far one claim has read its queue, and which runs its reads skip."""
 
     __slots__ = ("_positions", "cursor", "full", "left_out", "passes", "unread")
 
     def __init__(self) -> None:
         self.cursor = HEAD
-        self.full = LeftOut({}, {}, {})
-        self.left_out = LeftOut({}, {}, {})
+        self.full = LeftOut({}, {}, {})  # skipped because they were already at their limits
+        self.left_out = LeftOut({}, {}, {})  # skipped because none of their unread runs would be chosen now
         self.passes = 1
         # Where each group's unread rows start. None until the directory is complete.
         self.unread: dict[str, Position] | None = None
@@ -145,12 +140,8 @@ class ReadProgress:
 
     @property
     def exclusions(self) -> Exclusions:
-        """The filters that tell the claim's next read which queued runs to skip.
-
-        Once the claim reads each partition or limit key separately, it filters out only the limit keys that
-        have no capacity.
-        """
-        if self.unread is not None:
+        """The filters that tell the claim's next read which queued runs to skip."""
+        if self.unread is not None:  # Each group is now read separately, so only full keys need a filter.
             return Exclusions([*self.full.keys], [], [])
         keys, partitions, groups = self.left_out
         return Exclusions([*self.full.keys, *keys], [*self.full.partitions, *partitions], [*groups])
@@ -164,26 +155,19 @@ class ReadProgress:
         return all(position == END for positions in starts for position in positions)
 
     def advance(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
-        """Record how far the queue has been read, so that the next read continues from there.
-
-        `rows` has the runs that were just read, and `ended` means that no more follow them. If the read
-        skipped further runs, `reached` is the position at which it stopped.
-        """
-        if ended:
+        """Record how far the queue has been read, so that the next read continues from there."""
+        if ended:  # No runs follow `rows`.
             self.cursor = END
-        elif reached is not None:
+        elif reached is not None:  # The read skipped further runs, and stopped at this position.
             self.cursor = max(self.cursor, reached)
         elif rows:
             self.cursor = max(self.cursor, rows[-1].position)
 
     def advance_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
-        """Record how far the runs of one partition or limit key (`group`) have been read.
-
-        `rows` has the runs that were just read, and `ended` means that no more follow them.
-        """
+        """Record how far the runs of one partition or limit key (`group`) have been read."""
         if self.unread is None:
             raise ValueError(f"group {group!r} was read on its own before a directory had named all groups")
-        if ended:
+        if ended:  # The group has no runs after `rows`.
             self.unread[group] = END
         elif rows:
             self.unread[group] = max(self.unread[group], rows[-1].position)
@@ -197,11 +181,8 @@ class ReadProgress:
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
     def recount(self, full: FullAtStart) -> None:
-        """Record which limit keys and partitions are now at their limits, so that reads skip their runs.
-
-        Call this each time the usage of the limits is counted. A key or partition that has regained capacity
-        is still skipped until the planner needs its runs.
-        """
+        """Record which limit keys and partitions are now at their limits, so that reads skip their runs."""
+        # One that has regained capacity is still skipped until the planner needs its runs.
         self._exclude_full(self.full.keys, self.left_out.keys, full.keys.keys())
         if self.unread is None:
             self._exclude_full(self.full.partitions, self.left_out.partitions, full.partitions.keys())
@@ -246,12 +227,10 @@ class ReadProgress:
             left_out[name] = full.pop(name)
 
     def _pull_back_windows(self, kind: int, position: Position) -> None:
-        """Rewind to `position` in the queue, to read runs that the claim skipped but now needs.
-
-        `kind` is the index in `Exclusions` of the filter that had skipped them, such as 0 for limit keys.
-        """
+        """Rewind to `position` in the queue, to read runs that the claim skipped but now needs."""
         self.cursor = min(self.cursor, position)
         # The other two filters still apply to the new read, so they now skip runs from `position` on.
+        # `kind` is the index in `Exclusions` of the filter that was lifted.
         for out in (self.left_out.by_kind, self.full.by_kind):
             for other in (*out[:kind], *out[kind + 1 :]):
                 _pull_back(other, position)
@@ -264,7 +243,7 @@ class ReadProgress:
             self._pull_back_full(position)
 
     def _pull_back_full(self, position: Position) -> None:
-        """Record that runs whose limit keys are full may have been skipped from `position` on."""
+        """Note that the limit keys skipped for being full may have unread runs as early as `position`."""
         _pull_back(self.full.keys, position)
 
 
@@ -290,12 +269,9 @@ class Contender(NamedTuple):
 
 
 class BusyGroups(NamedTuple):
-    """The groups (partitions or limit keys) of a fair queue, sorted from most to least busy.
+    """The groups (partitions or limit keys) of a fair queue, sorted from most to least busy."""
 
-    `negated` has their fairness scores (see `Ranking.load`), negated because bisect needs ascending order.
-    """
-
-    negated: list[int]
+    negated: list[int]  # their fairness scores (see `Ranking.load`), negated so that they ascend for bisect
     groups: list[str]
 
     @classmethod
@@ -308,33 +284,26 @@ class BusyGroups(NamedTuple):
 
 
 def any_may_win(ranking: Ranking, behind: Position) -> bool:
-    """Return whether the claim might choose any unread run after the queue position `behind`.
-
-    Nothing is known about such a run, so assume that it has the best possible fairness score.
-    """
+    """Return whether the claim might choose any run that is queued after the given position."""
+    # Nothing is known about such a run, so assume the best fairness score, 0.
     return behind != END and ranking.pick_at(0, behind) < ranking.ledger.closed
 
 
 def key_may_win(ranking: Ranking, key: str, behind: Position) -> bool:
-    """Return whether the claim might choose an unread run with this limit key after position `behind`."""
+    """Return whether the claim might choose a run with this limit key, queued after the given position."""
     return behind != END and ranking.pick_at(0, behind) < ranking.ledger.key_closing(key)
 
 
 def partition_may_win(ranking: Ranking, partition: str | None, behind: Position) -> bool:
-    """Return whether the claim might choose an unread run of this partition after position `behind`.
-
-    If `partition` is None, the run's fairness score depends on its unknown limit key, so assume the best.
-    """
+    """Return whether the claim might choose a run of this partition, queued after the given position."""
     if partition is not None:
         return group_may_win(ranking, "p:" + partition, behind)
+    # Without a partition, a run's fairness score depends on its unknown limit key, so assume the best.
     return behind != END and ranking.pick_at(0, behind) < ranking.ledger.closing(None, None)
 
 
 def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
-    """Return whether the claim might choose an unread run of one partition or limit key (`group`).
-
-    Only runs after the queue position `behind` are considered. `ranking` has the runs chosen so far.
-    """
+    """Return whether the claim might choose a run of this group that is queued after the given position."""
     pick = ranking.pick_at(ranking.load(group, behind), behind)
     if behind == END or pick >= ranking.ledger.closed:
         return False
@@ -342,10 +311,7 @@ def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
 
 
 def unsafe_exclusions(ranking: Ranking, left_out: LeftOut) -> Exclusions:
-    """Return the skipped limit keys and partitions (from `left_out`) that the claim must read after all.
-
-    Their unread runs could go before the runs that `ranking` has chosen, or fill a slot that it left free.
-    """
+    """Return the skipped limit keys and partitions whose runs might now be chosen, and so must be read."""
     return Exclusions(
         [key for key, position in left_out.keys.items() if key_may_win(ranking, key, position)],
         [
@@ -358,11 +324,7 @@ def unsafe_exclusions(ranking: Ranking, left_out: LeftOut) -> Exclusions:
 
 
 def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> Exclusions:
-    """Return `Exclusions` for the runs that the claim's next reads can skip without changing its choice.
-
-    `ranking` has the runs chosen so far, and `cursor` is how far the queue has been read. `loaded` says which
-    partitions and limit keys are busiest.
-    """
+    """Return the limit keys and partitions to skip, because none of their unread runs would be chosen."""
     ledger = ranking.ledger
     groups = [group for group in ranking.groups if not group_may_win(ranking, group, cursor)]
     return Exclusions(
@@ -373,18 +335,14 @@ def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> E
 
 
 def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contender]:
-    """Return the partitions and limit keys whose next unread run the claim might choose, best first.
-
-    `ranking` has the runs chosen so far. `unread` maps each partition or limit key to the queue position at
-    which its unread runs begin.
-    """
+    """Return the partitions and limit keys from which the claim might choose another run, best first."""
     last = ranking.picks[-1] if ranking.is_full and ranking.picks else AFTER_ALL
     closing = ranking.ledger.group_closing
     loads = ranking.loads
     picked_groups = ranking.groups
     found = []
     for group, behind in unread.items():
-        rank, line = behind
+        rank, line = behind  # where the group's unread runs begin
         load = loads.get(group, 0)
         if (rank, load, line) > last:
             # Counting the group's own picks would only add to its load and move it further back.

@@ -90,15 +90,7 @@ class FullAtStart(NamedTuple):
 
 
 class CapacityLeft:
-    """Tracks the capacity left under each limit while a claim chooses runs one at a time.
-
-    It also records when each limit became full, as the number of runs that had been chosen by then. That
-    number is 0 for a limit that was already full, and NEVER or missing for one that still has room.
-
-    * `closed`: that number for the worker's slots and the queue.
-    * `closed_keys`, `closed_partitions`: that number for each limit key and partition.
-    * `filled_keys`, `filled_partitions`: the limit keys and partitions that the chosen runs have filled.
-    """
+    """Tracks the capacity left under each limit while a claim chooses runs one at a time."""
 
     __slots__ = (
         "_capacity",
@@ -126,26 +118,25 @@ class CapacityLeft:
         self.is_partitioned = capacity.partition is not None
         self.pick = 0
         is_full = self.slots <= 0 or self.queue <= 0 or full.holds_all(capacity)
-        self.closed = 0 if is_full else NEVER
+        # The `closed` attributes say how many runs had been chosen when a limit was reached: 0 if it was full
+        # from the start, and NEVER or missing if it still has room.
+        self.closed = 0 if is_full else NEVER  # for the worker's slots and the queue
         self.closed_keys: dict[Any, int] = dict(full.keys)
         self.closed_partitions: dict[str | None, int] = dict(full.partitions)
+        # The limit keys and partitions that the chosen runs have filled.
         self.filled_keys: list[str] = []
         self.filled_partitions: list[str | None] = []
 
     def closing(self, partition: str | None, key: str | None) -> int:
-        """Return how many runs had been chosen when capacity ran out for this partition and limit key.
+        """Return the number of runs chosen before the worker, queue, partition or limit key became full.
 
-        Capacity runs out as soon as the partition, the key, the queue or the worker is full. Return NEVER if
-        all four still have room.
+        Return NEVER if all four still have room.
         """
         first = min(self.closed, self.closed_keys.get(key, NEVER))
         return min(first, self.partition_closing(partition)) if self.is_partitioned else first
 
     def group_closing(self, group: str) -> int:
-        """Return how many runs had been chosen when a partition or limit key (`group`) ran out of capacity.
-
-        Return NEVER if it still has room.
-        """
+        """Return the number of runs chosen before this group reached a limit, or NEVER if it hasn't."""
         # This is called for every group, so the common case has a shortcut.
         if group[:2] == LIMIT_KEY and not self.is_partitioned:
             closes = self.closed_keys.get(group[2:], NEVER)
@@ -164,14 +155,10 @@ class CapacityLeft:
         return self.is_partitioned and self.partition_closing(partition) != NEVER
 
     def spend(self, partition: str | None, key: str | None, held: bool) -> None:
-        """Deduct one chosen run from the capacity of the worker, the queue, its partition and limit key.
-
-        `held` means that another worker has locked the run. It will execute there, so it counts only against
-        the limits that workers share.
-        """
+        """Deduct one chosen run from the capacity of the worker, the queue, its partition and limit key."""
         self.pick += 1
         self.queue -= 1
-        if not held:
+        if not held:  # A held run is locked by another worker, and will use a slot there.
             self.slots -= 1
         if key in self._keys:
             self._spend_key(key)
@@ -220,18 +207,13 @@ class PartitionCapacity(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class FreeCapacity:
-    """The capacity that a claim starts with: each limit minus its usage. A value below 1 means full.
+    """How many more runs each limit allows at the start of a claim. A value below 1 means none."""
 
-    * `slots`: the smaller of this worker's free slots and what worker_concurrency still allows.
-    * `queue`: the smaller of what the queue's concurrency and rate limits allow, or None if it has neither.
-    * `keys`: the capacity of each limit key that is limited or paused. Other keys are unlimited.
-    * `partition`: the capacity of an idle partition, or None if the queue has no partition limits. It applies
-      to every partition that `partitions` does not list, including the null partition.
-    """
-
-    slots: int
-    queue: int | None = None
-    keys: Mapping[str, int] = field(default_factory=dict)
+    slots: int  # this worker's free slots, capped by what worker_concurrency still allows
+    queue: int | None = None  # what the queue's concurrency and rate limits allow, if it has any
+    keys: Mapping[str, int] = field(default_factory=dict)  # only the limit keys that are limited or paused
+    # The capacity of any partition that `partitions` doesn't list, including the null partition. None if the
+    # queue has no partition limits.
     partition: PartitionCapacity | None = None
     partitions: Mapping[str | None, PartitionCapacity] = field(default_factory=dict)
 

@@ -23,13 +23,10 @@ MIN_ROWS = 2
 
 
 class Arrival(NamedTuple):
-    """The queue position of a newly discovered run, which tells claims where to start reading.
-
-    Only the earliest such run is reported for each queue, priority, and partition or limit key (`group`).
-    """
+    """The position of the earliest newly queued run with a given queue, group and priority."""
 
     queue: str
-    group: str
+    group: str  # its partition or limit key
     rank: int
     line: int
 
@@ -47,13 +44,7 @@ class GroupCursor(NamedTuple):
 
 
 class QueueCursors:
-    """The positions (cursors) at which claims start to read one queue, so that they skip dead rows.
-
-    A scan of the whole queue builds them. Claims move them forward, and newly queued runs move them back.
-
-    There is one cursor for each priority. If `by_group` is true, each partition or limit key has its own
-    cursors, which is necessary if fairness or limits can make a claim skip runs.
-    """
+    """The positions (cursors) at which claims start to read one queue, so that they skip dead rows."""
 
     # Why no queued run can be missed:
     #
@@ -75,6 +66,8 @@ class QueueCursors:
     __slots__ = ("_cursors", "_in_order", "by_group", "fair")
 
     def __init__(self, arrivals: Iterable[Arrival], *, by_group: bool, fair: bool = False) -> None:
+        # There is one cursor for each priority. If fairness or limits can make a claim skip runs, each
+        # partition or limit key needs its own cursors.
         self.by_group = by_group
         self.fair = fair
         self._cursors: dict[str, dict[int, int]] = {}
@@ -94,14 +87,11 @@ class QueueCursors:
             self._move_back(group if self.by_group else WHOLE_QUEUE, rank, line - 1)
 
     def positions(self) -> dict[str, Position]:
-        """Map each partition or limit key to the queue position from which to read its first runs."""
+        """Map each partition or limit key to the position at which its queued runs begin."""
         return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
 
     def get_cursors(self, group: str, after: Position, limit: int) -> list[GroupCursor]:
-        """Return the read requests for one partition or limit key (`group`), one for each priority.
-
-        Each asks for up to `limit` runs that follow the queue position `after`.
-        """
+        """Return the positions from which to read a group's runs beyond `after`, one for each priority."""
         own_rank, line = after
         return [
             GroupCursor(group, rank, max(cursor, line) if rank == own_rank else cursor, limit)
@@ -112,15 +102,9 @@ class QueueCursors:
     def next_cursors(
         self, after: Position, most: int, size: int, leaves_out: Callable[[str], bool]
     ) -> tuple[list[GroupCursor], Position]:
-        """Choose the cursors from which to read the runs that follow the queue position `after`.
+        """Choose the cursors from which to continue reading the queue beyond the position `after`.
 
-        Return (chosen cursors, position of the first cursor beyond them or END). The choice consists of:
-
-        * the cursors at or before `after` with the same priority, whose groups may have more runs after it;
-        * the next `most` cursors in queue order.
-
-        A group is skipped if `leaves_out(group)` is true. The first cursor gets a limit of `size` rows, and
-        later ones get smaller limits.
+        Return them with the position of the next cursor, or with END if there is none.
         """
         cursors: list[GroupCursor] = []
         rank, line = after
@@ -128,6 +112,8 @@ class QueueCursors:
             own_rank, own_line, group = self._in_order[start]
             if leaves_out(group):
                 continue
+            # `most` limits only the cursors beyond `after`. Earlier ones with the same priority are always
+            # included, because their groups may have more runs.
             if (own_rank, own_line) > after:
                 if most <= 0:
                     return cursors, (own_rank, own_line)
@@ -138,11 +124,7 @@ class QueueCursors:
         return cursors, END
 
     def advance(self, cursor: GroupCursor, seen: Sequence[Candidate], taken: frozenset[str]) -> None:
-        """Move a remembered read position (`cursor`) past claimed runs, so that later claims skip them.
-
-        `seen` has the runs that a committed claim read from that position, and `taken` the ids of those it
-        claimed. The cursor stops before the first run that wasn't claimed.
-        """
+        """Move a cursor past the runs that a committed claim took, up to the first run that it left."""
         ranks = self._cursors.get(cursor.group)
         if ranks is None or ranks.get(cursor.rank) != cursor.line:
             # A new arrival has moved the cursor back, or an earlier read of this claim has advanced it.

@@ -31,12 +31,10 @@ class ScopeLimits(NamedTuple):
 
 
 class QueueLimits(NamedTuple):
-    """The limits and flags in a queue's row; None means no limit.
+    """The limits and flags in a queue's row; None means no limit."""
 
-    The SQL columns, the constraints and the admin all derive their list of limits from these fields. Every
-    field before `fair` counts as a limit, so the flags must come last.
-    """
-
+    # The SQL columns, the constraints and the admin all derive their list of limits from these fields. Every
+    # field before `fair` counts as a limit, so the flags must come last.
     concurrency: int | None = None
     worker_concurrency: int | None = None
     rate_limit: int | None = None
@@ -84,10 +82,7 @@ class QueueLimits(NamedTuple):
 
     @property
     def is_only_fair(self) -> bool:
-        """Whether fair ordering is the only rule that applies to the queue.
-
-        That means that it isn't paused, it has no limits, and no limit key in any queue has a limit.
-        """
+        """Whether the queue uses fair ordering, and no pause or limit can hold back its runs."""
         return self.fair and not (self.paused or self.any_keys) and self._replace(fair=False).is_plain
 
     @property
@@ -105,10 +100,7 @@ class QueueLimits(NamedTuple):
 
     @property
     def query_settings(self) -> tuple[object, ...]:
-        """The settings that determine a claim's first queries, which lock the queue and count its runs.
-
-        A claim builds those queries from cached settings, and repeats them if this value has changed since.
-        """
+        """The queue settings that a claim's SQL depends on. If they change, the claim must query again."""
         return self.has_fleet_budget, self.fair, self.counts_in_flight, self.rate_period
 
 
@@ -148,14 +140,11 @@ FULL_PARTITION = PartitionCapacity(0, 0)
 
 @dataclass(slots=True)
 class Usage:
-    """How much of each concurrency and rate limit is in use when a claim chooses its runs.
-
-    `partitions` and `keys` cover only the partitions and limit keys that the claim has come across. In a fair
-    queue, `busy` maps each partition or limit key to its number of runs in progress.
-    """
+    """How much of each concurrency and rate limit is in use when a claim chooses its runs."""
 
     queue: ScopeUsage = NOTHING
-    busy: dict[str, int] = field(default_factory=dict)
+    busy: dict[str, int] = field(default_factory=dict)  # in a fair queue, each group's runs in progress
+    # These cover only the partitions and limit keys that the claim has come across.
     partitions: dict[str | None, ScopeUsage] = field(default_factory=dict)
     keys: dict[str, KeyCapacity] = field(default_factory=dict)
 
@@ -234,10 +223,7 @@ def list_starts(
 def rates_by_bucket(
     queue: str, limits: QueueLimits, partitions: Iterable[str | None], *, of_queue: bool
 ) -> list[tuple[str, Rate]]:
-    """Return a (counter name, rate limit) pair for each of these partitions that has a rate limit.
-
-    If `of_queue` is true, include the queue's own rate limit. The names are values of `RateStart.bucket`.
-    """
+    """Return the rate limits of these partitions, and optionally the queue's, as (bucket name, rate)."""
     rates = [(queue_bucket(queue), limits.of_queue.rate)] if of_queue else []
     rates += [(partition_bucket(queue, name), limits.of_partition.rate) for name in partitions]
     return [(bucket, rate) for bucket, rate in rates if rate is not None]
@@ -271,12 +257,8 @@ class Rate(NamedTuple):
 def schedule_starts(costs: Sequence[int], rate: Rate, expiries: Sequence[float], first: float) -> list[float]:
     """Return the earliest time at which each waiting step call may start under a rate limit.
 
-    The limit allows `rate.limit` starts per period, and a start stops counting one period after it happens.
-
-    * `costs`: how many starts each call counts as (at most `rate.limit`), in the order of the calls.
-    * `expiries`: the times at which earlier starts stop counting, in ascending order. It includes only as
-      many as have to expire to make room for these calls.
-    * `first`: the earliest time at which any call may start.
+    Call i uses `costs[i]` units of the limit (at most all of it) for one period, and none starts before
+    `first`. `expiries` has the ascending times at which units in use become free, only as many as are needed.
     """
     # For each start that the rate allows, the time at which it becomes available.
     available_now = min(sum(costs), rate.limit) - len(expiries)

@@ -8,11 +8,6 @@ The load is a group's fairness score. It is RUN_LOAD for each run that the group
 queue, and for each run of the same priority that this claim has already picked from it. SERVED_LOAD is added
 if an earlier claim has served the group in the current round of turns, which makes many small claims as fair
 as one large claim. If the queue isn't fair, every load is 0.
-
-The rows are stored in *subqueues*, one for each group and rank (negated priority), or just one for each rank
-if the queue isn't fair. Rows whose limits are already full are left out. For each rank, the first rows of its
-subqueues are kept sorted by initial load and queue position. A sorted list is a valid heap, so each `Ranking`
-needs only a shallow copy of it.
 """
 
 from __future__ import annotations
@@ -53,6 +48,11 @@ _by_position = attrgetter("rank", "line")
 class RankedLine:
     """The queued runs that a claim has read so far, kept sorted so that it can quickly choose among them."""
 
+    # The rows are stored in *subqueues*, one for each group and rank (negated priority), or just one for each
+    # rank if the queue isn't fair. Rows whose limits are already full are left out. For each rank, the first
+    # rows of its subqueues are kept sorted by initial load and queue position. A sorted list is a valid heap,
+    # so each `Ranking` needs only a shallow copy of it.
+
     __slots__ = (
         "_heads",
         "_opened",
@@ -70,11 +70,7 @@ class RankedLine:
     def __init__(
         self, capacity: FreeCapacity, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
     ) -> None:
-        """Create an empty collection of runs.
-
-        For a fair queue, `busy` maps each partition or limit key to its number of runs in progress. `served`
-        lists those that have recently had a run claimed, and so lose ties.
-        """
+        """Create an empty collection of runs. The arguments are the same as for `Planner`."""
         self.is_fair = is_fair
         self._served = served
         # None marks a removed row, so that the row is ignored if it is read again.
@@ -111,11 +107,7 @@ class RankedLine:
         return sorted(self._heads.keys() | self._opened.keys())
 
     def heads(self, rank: int) -> list[Head]:
-        """Return a new heap of the runs that could start next at one priority.
-
-        `rank` is the negated priority. In a fair queue, the heap has the first run of each partition or limit
-        key, with the least busy on top. Otherwise it has only the first run.
-        """
+        """Return a new heap of the runs that could start next at one priority (`rank`)."""
         opened = self._opened.pop(rank, [])
         if rank in self._stale:
             self._stale.discard(rank)
@@ -123,6 +115,7 @@ class RankedLine:
             opened = [(group, subqueue) for (at, group), subqueue in self._subqueues.items() if at == rank]
         heads = self._heads.setdefault(rank, [])
         if opened:
+            # A fair queue has an entry for each group, with the least busy on top. Others have just one.
             heads += [(self.loads.get(group, 0), subqueue[0].line, subqueue, 0) for group, subqueue in opened]
             heads.sort()
         return heads.copy()
@@ -229,31 +222,21 @@ class Ranking:
 
     @property
     def loads(self) -> Mapping[str, int]:
-        """Map each partition or limit key to its fairness score at the start of the claim.
-
-        The score grows with the number of runs in progress, and the lowest score goes first. To break ties,
-        it is slightly higher for those that have recently had a run claimed.
-        """
+        """Map each partition or limit key to a score of how busy it was when the claim began."""
         return self._line.loads
 
     def load(self, group: str, position: Position) -> int:
-        """Return the fairness score of the run at this queue position. The lowest score goes first.
-
-        `group` names the run's partition or limit key. The score is that group's initial score (see `loads`),
-        increased for each of its earlier runs of the same priority that this claim has chosen.
-        """
+        """Return the fairness score of a group's run at this queue position. The lowest score goes first."""
         rank, line = position
         load = self.loads.get(group, 0)
+        # The group's earlier runs that this claim has chosen count as if they were in progress.
         for row in self.groups.get(group, ()):
             if row.rank == rank and row.line < line:
                 load += RUN_LOAD
         return load
 
     def pick_at(self, load: int, position: Position) -> int:
-        """Return how many of the chosen runs would start before a queued run that hasn't been read yet.
-
-        `position` is that run's place in the queue, and `load` is its fairness score (lowest goes first).
-        """
+        """Return how many chosen runs would start before a run with this fairness score and position."""
         return bisect_right(self.picks, (position[0], load, position[1]))
 
     def _pick_rows(self, rank: int, heads: list[Head]) -> None:
@@ -331,14 +314,11 @@ def _named(kind: str, names: Sequence[str | None]) -> list[str]:
 def stopped_by(
     ranking: Ranking, rows: Iterable[Candidate | None], unread: Iterable[str], ended: bool
 ) -> StoppedBy:
-    """Return the limits that kept a claim from choosing more runs.
-
-    `rows` has all the runs that the claim read, and `ranking` has those that it chose. `unread` lists the
-    partitions and limit keys that still have unread runs. `ended` is true if the whole queue was read.
-    """
+    """Return the limits that kept a claim from choosing more runs."""
     taken = {row.id for row in ranking.rows}
     waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_position)
     buckets = [(row.partition, row.limit_key) for row in waiting]
+    # Groups that still have unread runs are waiting too.
     buckets += [(get_group_partition(group), get_group_limit_key(group)) for group in unread]
     ledger = ranking.ledger
     keys = (key for _, key in buckets if key is not None and key in ledger.closed_keys)

@@ -23,10 +23,6 @@ The final plan has exactly the runs that would be chosen if the whole queue were
 proof). It takes into account the free capacity, each group's runs in progress, and the rows that turned out
 to be *held* (locked by another transaction) or *gone* (no longer queued). The plan respects every limit even
 before it is final.
-
-If runs have both a partition and a limit key, a held or gone row can push an already locked row out of the
-plan. The caller must therefore lock the rows and mark them as claimed in separate statements, and mark only
-those in `plan`.
 """
 
 from __future__ import annotations
@@ -90,8 +86,8 @@ class Planner:
     ) -> None:
         """Prepare to choose runs that fit within `capacity`.
 
-        For a fair queue, `busy` maps each partition or limit key to its number of runs in progress. `served`
-        lists those that have recently had a run claimed, and so lose ties.
+        A fair queue favours the groups with the fewest runs in progress (`busy`). Ties go to the groups that
+        haven't been `served` recently.
         """
         self._line = RankedLine(capacity, busy or {}, fair, served)
         self._reading = ReadProgress()
@@ -109,8 +105,8 @@ class Planner:
     def read(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
         """Give the planner the next batch of runs, read in queue order after `request_cursor()`.
 
-        `ended` means that the queue has no more runs. If the scan skipped further runs after the last of
-        `rows`, `reached` is the position at which it stopped.
+        Pass `ended=True` at the end of the queue. If the query scanned beyond the last run that it returned,
+        pass the position where it stopped as `reached`.
         """
         self._windows += 1
         if self._is_request_current():
@@ -129,21 +125,14 @@ class Planner:
     def directory(self, positions: Mapping[str, Position], complete: bool) -> None:
         """Tell the planner which groups (partitions or limit keys) have queued runs.
 
-        `positions` maps each group to a queue position at or before its first unread run. Include the groups
-        that were already read or skipped. Only those in `full_groups` may be omitted.
-
-        Pass `complete=True` once every group has been listed. Then read what `request_groups()` returns
-        instead of reading in queue order.
+        `positions` must give a position at or before the first unread run of every group that isn't in
+        `full_groups`. This may take several calls; pass `complete=True` with the last.
         """
         self._reading.add_directory(positions, complete)
         self._ranking = None
 
     def recount(self, capacity: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
-        """Give the planner new figures after the usage of the limits was counted again.
-
-        `capacity` is what the limits still allow, and `busy` maps each partition or limit key to its number
-        of runs in progress. An omitted argument keeps its old value.
-        """
+        """Update the free capacity, each group's number of runs in progress (`busy`), or both."""
         line = self._line
         line.recount(capacity or line.capacity, line.busy if busy is None else busy)
         self._reading.recount(line.full)
@@ -156,10 +145,8 @@ class Planner:
         self._taken.update(ids)
 
     def held(self, ids: Iterable[str]) -> None:
-        """Record that another transaction has locked these runs, so that this claim won't take them.
-
-        Another worker is presumably starting them, so they still count toward the limits that workers share.
-        """
+        """Record that another transaction has locked these runs, so that this claim won't take them."""
+        # Another worker is presumably starting them, so they still count toward limits across workers.
         self._held.update(ids)
         self._ranking = None
 
@@ -178,6 +165,9 @@ class Planner:
     @property
     def to_lock(self) -> list[str]:
         """The ids of the runs that this claim has chosen but not yet locked, in starting order."""
+        # If runs have both a partition and a limit key, a held or gone row can push an already locked row out
+        # of the plan. The caller must therefore lock the rows and mark them as claimed in separate
+        # statements, and mark only those in `plan`.
         return [row.id for row in self.plan if row.id not in self._taken]
 
     @property
@@ -214,10 +204,7 @@ class Planner:
 
     @property
     def full_groups(self) -> list[str]:
-        """The groups of runs whose limit key or partition is already at its limit.
-
-        None of their runs can be claimed, so the caller may omit these groups when it calls `directory()`.
-        """
+        """The groups whose runs can't be claimed, because their limit key or partition is at its limit."""
         full = self._line.full
         named = [PARTITION + name for name in full.partitions if name is not None]
         return [LIMIT_KEY + key for key in full.keys] + named
@@ -236,17 +223,14 @@ class Planner:
 
     @property
     def stopped_by(self) -> StoppedBy:
-        """The limits that keep the claim from choosing more runs, judging by the runs read so far."""
+        """The limits that currently keep the claim from choosing more runs."""
         ranking = self._ranked()
         reading = self._reading
         unread = [group for group, position in (reading.unread or {}).items() if position != END]
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
     def _is_request_current(self) -> bool:
-        """Return whether the planner's last read request is still current.
-
-        It isn't if the planner has since rewound to read runs that it had skipped.
-        """
+        """Return whether the planner is still in the same pass over the queue as when it requested a read."""
         return self._requested_in_pass == self._reading.passes
 
     def _take_in(self, rows: Sequence[Candidate]) -> None:
@@ -303,12 +287,9 @@ class Planner:
         return self._loaded
 
     def _depth(self, found: Contender, groups: int) -> int:
-        """Return how many queued runs to read next from one partition or limit key (`found`).
-
-        `groups` is how many of them compete for the worker's free slots. Read twice an equal share of the
-        slots, but no more runs than could still be chosen.
-        """
+        """Return how many queued runs to read next from one partition or limit key (`found`)."""
         slots = max(self._line.capacity.slots, 1)
+        # Divide the free slots among the competing groups, and read twice that share.
         share = min(slots, -(-2 * slots // groups))  # rounded up
         ranking = self._ranked()
         if not (self._line.is_fair and ranking.is_full):
@@ -316,5 +297,6 @@ class Planner:
         last_rank, last_load, _ = ranking.picks[-1]
         if last_rank != found.rank:
             return share
+        # Read no more runs than could still be chosen.
         possible_picks = (last_load - found.load) // RUN_LOAD + 1
         return min(share, possible_picks)

@@ -51,12 +51,9 @@ Pending = list[tuple[Receipt, Any]]  # receipts, each with its write or, for an 
 def build_batches(
     receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool = False
 ) -> Iterator[Batch]:
-    """Group pending database writes (`receipts`) into batches of SQL statements, and yield each batch.
+    """Yield the batches of SQL statements that perform these writes.
 
-    The caller must execute each batch and read its results before requesting the next.
-
-    A batch normally skips a write that needs a locked row. With `waits=True` it waits, so that PostgreSQL can
-    detect a deadlock. Use that for a single `Checkpoint` or `Change` in a transaction that is already open.
+    Execute each batch and read its results before requesting the next.
     """
     # Try the faster CheckpointBatch first. What it fails to save goes to a MixedBatch, which can tell why.
     if all(type(receipt.write) is Checkpoint for receipt in receipts):
@@ -65,6 +62,8 @@ def build_batches(
             yield batch
             receipts = [receipt for receipt in receipts if receipt not in batch.answers]
     if receipts:
+        # With `waits`, the batch waits for a locked row instead of skipping the write, so that PostgreSQL can
+        # detect a deadlock. This is for a single Checkpoint or Change in a transaction that is already open.
         yield MixedBatch(receipts, witnesses, waits=waits)
 
 
@@ -190,15 +189,12 @@ class MixedBatch(Batch):
                 witnesses.add_step(receipt.fence, change.params["step"], checked.get(receipt.fence, ()))
 
     def _answer(self, pending: Pending, answer: Any, verb: str | None = None) -> None:
-        """Record `answer` as the result of each write in `pending`, except for runs that the batch skipped.
-
-        If the writes changed the status of their runs, `verb` names that change for the `transition` signal.
-        """
+        """Set the result of these writes to `answer`, except for those that the batch skipped."""
         written = [
             each for each, _ in pending if not self._skipped or each.fence.workflow_id not in self._skipped
         ]
         self.answers.update(dict.fromkeys(written, answer))
-        if verb is not None:
+        if verb is not None:  # The writes changed the status of their runs, so `transition` must be sent.
             self.transitions.setdefault(verb, []).extend([each.fence.workflow_id for each in written])
 
     def _lock_writers(self, outcomes: Pending, waits: bool) -> None:

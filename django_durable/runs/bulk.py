@@ -27,11 +27,7 @@ class BatchResult(NamedTuple):
 def apply_to_batch(
     name: str, act: Callable[[list[str]], list[str]], ids: Sequence[str], using: str
 ) -> BatchResult:
-    """Apply a command to runs by calling `act(ids)` in a transaction. Return the changed and the failed ids.
-
-    After an error, retry each half of the ids separately, until the runs that cause it are found. `name` is
-    the command's name for the log.
-    """
+    """Apply a command by calling `act(ids)` in a transaction. Return the changed and the failed run ids."""
     result = BatchResult([], [])
     parts = [list(ids)] if ids else []
     while parts:
@@ -42,6 +38,7 @@ def apply_to_batch(
             if is_unavailable(error) or is_conflict(error) or is_timeout_or_cancel(error):
                 raise  # No run caused this error. In a bulk change, the worker retries the whole step.
             if len(part) > 1:
+                # Retry each half separately, to find the runs that cause the error.
                 half = len(part) // 2
                 parts += [part[half:], part[:half]]
                 continue

@@ -14,12 +14,9 @@ from django_durable.database.statements import plain_array, text_array
 
 
 class StepNumber(int):
-    """An integer that gives the position of a step, or of a call such as `sleep()`, in a run's history.
+    """An integer that gives the position of a step, or of a call such as `sleep()`, in a run's history."""
 
-    A replay normally looks up the call's stored result by this number. Calls made in an asyncio task or a
-    `keyed()` block are looked up by the `key` attribute instead.
-    """
-
+    # For a call in an asyncio task or a keyed() block, a replay looks up the result by this key instead.
     key: str | None = None
 
 
@@ -111,10 +108,8 @@ def build_step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
 
 
 def _sparse_array(values: Sequence[str | None]) -> str:
-    """Format the values as an SQL array, or return an empty array if they are all None.
-
-    The result is the same in the query, because unnest() pads shorter arrays with NULL.
-    """
+    """Format the values as an SQL array, or return an empty array if they are all None."""
+    # The query gives the same result, because unnest() pads shorter arrays with NULL.
     return "{}" if values.count(None) == len(values) else text_array(values)
 
 
@@ -143,13 +138,10 @@ class Cursor(NamedTuple):
 
 
 class FailureOrigin(NamedTuple):
-    """Says which steps made a run fail, so that a retry can delete their results and execute them again.
+    """Says which steps made a run fail, so that a retry can delete their results and execute them again."""
 
-    `steps` holds the numbers of the failed steps. Every step numbered `then` or higher is repeated too.
-    """
-
-    steps: tuple[int, ...]
-    then: int
+    steps: tuple[int, ...]  # the numbers of the failed steps
+    then: int  # Every step from this number on is repeated too.
 
     @classmethod
     def read(cls, data: Any) -> FailureOrigin | None:
@@ -164,14 +156,12 @@ class FailureOrigin(NamedTuple):
 
 
 class SeenFailure(NamedTuple):
-    """An error that a step, or another recorded call, raised in a workflow function.
-
-    `reach` is the number of the latest call that had started when the error was raised. The other calls up to
-    that number can't have depended on the error, so a retry of the run can keep their results.
-    """
+    """An error that a step, or another recorded call, raised in a workflow function."""
 
     error: BaseException  # kept alive, so that its id() is not reused
     steps: tuple[int, ...]
+    # The number of the latest call that had started when the error was raised. The other calls up to it can't
+    # have depended on the error, so a retry of the run can keep their results.
     reach: int
 
     @property
@@ -193,11 +183,8 @@ class SeenFailures:
             self._by_error_id[id(error)] = SeenFailure(error, steps, reach)
 
     def find_origin(self, error: BaseException, calls: int) -> FailureOrigin | None:
-        """Return the steps that caused `error`, the exception that ended the workflow function.
-
-        If the exception can't be traced to a step, use the steps that failed after the last successful one.
-        Return None if there are none.
-        """
+        """Return the steps whose failure made the workflow function raise `error`, or None."""
+        # If the error can't be traced to a step, use the steps that failed after the last successful one.
         causes = self._find_causes(error) or self._find_trailing(calls)
         if not causes:
             return None
@@ -205,11 +192,7 @@ class SeenFailures:
         return FailureOrigin(tuple(steps), min(failure.then for failure in causes))
 
     def _find_causes(self, error: BaseException) -> list[SeenFailure]:
-        """Return the step failures that led to `error`, by searching its chain of exceptions.
-
-        The members of an exception group take precedence over `__cause__`, and `__cause__` over
-        `__context__`. The search doesn't continue past a step failure.
-        """
+        """Return the step failures that led to `error`, by searching its chain of exceptions."""
         found: list[SeenFailure] = []
         seen: set[int] = set()
         # Each error is paired with a count, and is skipped if more failures than that have been found when
@@ -224,6 +207,7 @@ class SeenFailures:
             if id(each) in self._by_error_id:
                 found.append(self._by_error_id[id(each)])
             else:
+                # A group's members take precedence over __cause__, and __cause__ over __context__.
                 waiting += [(each.__context__, len(found)), (each.__cause__, len(found))]
                 waiting += [(member, math.inf) for member in reversed(_members(each))]
         return found

@@ -178,12 +178,9 @@ def preview(
 
 
 def _change(verb: str, statement: str, ids: list[str], params: Mapping[str, object], using: str) -> Rows:
-    """Execute an SQL statement on runs that are already locked, and send the `transition` signal for them.
-
-    Return the statement's rows. If their first column holds the given run ids, they are sorted to match
-    `ids`, so that their order doesn't depend on the query plan.
-    """
+    """Execute an SQL statement on locked runs, send the `transition` signal, and return the result rows."""
     rows = statements.fetch(statement, {"ids": ids, **params}, using) if ids else []
+    # Sort the rows like `ids`, so that their order doesn't depend on the query plan.
     positions = {each: position for position, each in enumerate(ids)}
     rows.sort(key=lambda row: positions.get(row[0], 0))
     if verb in TRANSITIONS:
@@ -194,10 +191,7 @@ def _change(verb: str, statement: str, ids: list[str], params: Mapping[str, obje
 def _update(
     verb: str, statement: str, ids: Sequence[str], params: Mapping[str, object], using: str
 ) -> Changes:
-    """Apply the command `verb` to the runs that allow it, by locking them and executing one SQL statement.
-
-    Return the ids of the changed runs and of the refused ones.
-    """
+    """Lock the runs, and execute a command's SQL statement on those that allow the command."""
 
     def write() -> Changes:
         allowed = lock_allowed(verb, ids, using)
@@ -234,16 +228,13 @@ def list_follow_ups(run: WorkflowStatus) -> list[WorkflowStatus]:
 def cancel(
     ids: Sequence[str], *, reason: str = "", cascade: bool = False, using: str, own: str | None = None
 ) -> Changes:
-    """Cancel runs. A workflow function that is executing stops at its next step or other recorded call.
+    """Cancel runs and, with `cascade`, their descendants. Running code stops at its next recorded call.
 
-    With `cascade`, all descendants are cancelled too, in separate transactions. If a crash interrupts this, a
-    second call finishes the job.
-
-    `own` is the id of the run that makes this call, if any. If it is among the runs to cancel, it is reported
-    as changed but left untouched, and the caller must end it.
+    A run that cancels itself passes its id as `own`. It is reported as cancelled, but must end itself.
     """
     changed = _cancel(ids, reason, using, own)
     seen = set(ids)
+    # Descendants are cancelled in separate transactions. After a crash, a second call finishes the job.
     while cascade:
         found = find_descendants(ids, using) - seen
         if not found:
@@ -315,15 +306,13 @@ def fork(
 
 
 def delete(ids: Sequence[str], *, using: str) -> Changes:
-    """Delete ended runs and their related rows.
-
-    If a cancelled run's code is still executing, a placeholder row remains. It counts toward the run's
-    limits, and holds back the runs that are ordered behind it.
-    """
+    """Delete ended runs and their related rows."""
 
     def write() -> list[str]:
         allowed = lock_allowed("delete", ids, using)
         params = {"ids": list(dict.fromkeys(allowed))}
+        # If a cancelled run's code is still executing, leave a placeholder row. It counts toward the run's
+        # limits, and holds back the runs that are ordered behind it.
         statements.change("update_to_stand_ins", params, using)
         statements.change("delete_runs", params, using)
         return params["ids"]
@@ -369,14 +358,9 @@ def read_origin(error: str | None) -> FailureOrigin | None:
 def reset_failed_steps(
     origins: Origins, using: str, *, delay: timedelta | None = None, is_rewind: bool = False
 ) -> None:
-    """Delete the failed steps from the histories of runs, so that those steps are executed again.
-
-    `origins` maps each run id to the steps to delete. None selects the steps that failed after the run's last
-    successful step. The caller must have locked the runs.
-
-    If a step failed because a child run failed, that child is also retried, after `delay`.
-    """
+    """Delete the failed steps of runs that the caller has locked, so that those steps are executed again."""
     while origins:
+        # An origin of None selects the steps that failed after the run's last successful step.
         rows = [
             row
             for part in _split(origins)
@@ -387,15 +371,14 @@ def reset_failed_steps(
             if names is not None and not is_rewind:
                 extra = {"event": "dropped_steps", "workflow_id": workflow_id}
                 logger.warning(DROPPED_STEPS, workflow_id, ", ".join(dict.fromkeys(names)), extra=extra)
+        # If a step failed because a child run failed, retry that child too.
         origins = _enqueue_again([child for child, names in rows if names is None], delay, using)
         is_rewind = False  # Descendants are always retried, even during a rewind.
 
 
 def _split(origins: Origins) -> Iterator[Origins]:
-    """Split a mapping of run ids to failed steps into dicts of at most RUNS_PER_STATEMENT runs each.
-
-    Querying a few runs at a time stays fast even if PostgreSQL has no statistics for the table.
-    """
+    """Split a dict that is keyed by run id into chunks of at most RUNS_PER_STATEMENT items."""
+    # Querying a few runs at a time stays fast even if PostgreSQL has no statistics for the table.
     left = iter(origins.items())
     while part := dict(islice(left, RUNS_PER_STATEMENT)):
         yield part

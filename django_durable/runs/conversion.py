@@ -57,11 +57,8 @@ def convert_runs(ids: Sequence[str], using: str) -> None:
 
 
 def _hide_hashes(row: Any) -> dict[str, Any]:
-    """Return the {column: value} updates that protect the argument hashes in a row of a copied run.
-
-    A hash made without a secret would let someone confirm a guess at the encrypted arguments, so each one is
-    removed or hashed again with SECRET_KEY.
-    """
+    """Return {column: value} updates that remove a row's argument hashes, or rehash them with SECRET_KEY."""
+    # A hash made without a secret would let someone confirm a guess at the encrypted arguments.
     match row:
         case WorkflowStatus():  # A copy has no deduplication id, so nothing looks it up by its call.
             return {"headers": {key: value for key, value in row.headers.items() if key != CALL_HEADER}}

@@ -35,19 +35,15 @@ def sparing(spare: Spare) -> Iterator[None]:
 
 
 def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) -> None:
-    """Cancel the runs that are linked to deleted rows. `keys` names the rows, as in "shop.order:7".
-
-    Runs in the database `using` are cancelled in the current transaction, and others after it commits.
-
-    If a run is deleting the rows, `caller` is its id. No run in its tree of parents and children is
-    cancelled, because they may be waiting for each other.
-    """
+    """Cancel the runs that are linked to deleted rows. `keys` names the rows, as in "shop.order:7"."""
     reason = f"{keys[0]} was deleted" if len(keys) == 1 else "a row that it is about was deleted"
     # The keys include those of parent rows, unless the delete keeps them.
     condition = is_about(keys, parents=False)
     for alias in routing.aliases():
         if connections[alias].vendor != "postgresql":  # A project may run its tests on SQLite.
             continue
+        # `caller` is the run that is deleting the rows, if any. No run in its tree of parents and children is
+        # cancelled, because they may be waiting for each other.
         cancel = partial(cancel_runs, condition, reason, alias, caller, _spare.get())
         if alias == using:
             cancel()

@@ -106,9 +106,6 @@ def find_existing(
     """Return the id of the existing run whose id or deduplication id kept a new run from being inserted.
 
     Return None if that run has ended in the meantime. Raise an error if the options reject duplicates.
-
-    `given` is the new run's serialized arguments. For a task with `unique=True`, `call_hash` is their hash,
-    and a run with the same hash also counts as a duplicate.
     """
     runs = WorkflowStatus.objects.using(using)
     taken = runs.filter(pk=workflow_id).values_list("name", "input", "serialization").first()
@@ -121,6 +118,7 @@ def find_existing(
     live = runs.filter(queue=queue, deduplication_id__isnull=False, status__in=ACTIVE)
     # first() would order by id, which lets PostgreSQL read the whole primary key.
     holders = live.filter(deduplication_id=options.deduplication_id).values_list("id", flat=True)
+    # For a task with unique=True, a run with the same argument hash is a duplicate too.
     if not holders and call_hash is not None:
         holders = with_call_hash(live).filter(call_hash=call_hash).values_list("id", flat=True)
     holder: str | None = next(iter(holders), None)
@@ -134,23 +132,16 @@ def find_existing(
 
 
 def list_runs_in_turn(key: str, using: str) -> list[str]:
-    """Return the ids of the unfinished runs in one sequence of runs that execute one at a time.
-
-    `key` names the sequence, and is built from the limit key or deduplication id that its runs share. Runs
-    that undo another run's steps or handle its failure are left out.
-    """
+    """Return the ids of the unfinished runs that execute one at a time because they share this key."""
     places = Turn.objects.using(using).filter(key=key).exclude(state="left")
     ids = list(places.values_list("workflow_id", flat=True))
     runs = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("id", "status", "headers")
+    # Leave out undos and failure handlers.
     return [run for run, status, headers in runs if status in ACTIVE and AFTER_HEADER not in headers]
 
 
 def build_turn_headers(options: Options) -> dict[str, Any]:
-    """Return the headers that make a run wait for earlier runs with its limit key or deduplication id.
-
-    `ordered=True` orders runs by limit key, and on_duplicate="follow" or "replace" by deduplication id.
-    Without these options, return an empty dict.
-    """
+    """Return the headers that make a run wait for earlier runs, if `ordered` or `on_duplicate` says so."""
     if not options.takes_turns:
         return {}
     if options.ordered:
@@ -162,12 +153,9 @@ def build_turn_headers(options: Options) -> dict[str, Any]:
 
 
 def copy_turn_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the headers that make a new run wait in the same line as the run that has `headers`.
-
-    Runs wait in line if they must execute one at a time, for example with `ordered=True`. Return an empty
-    dict if the given run has no such ordering, or if it undoes another run or handles its failure.
-    """
+    """Copy the headers that make runs execute one at a time, such as those set by `ordered=True`."""
     key = headers.get(TURN_HEADER, "")
+    # AFTER_HEADER marks an undo or a failure handler, whose ordering isn't copied.
     if AFTER_HEADER in headers or not key.startswith((f"{BY_LIMIT_KEY} ", "deduplication ")):
         return {}
     return {TURN_HEADER: key, FORMAT_HEADER: TURNS_FORMAT}
@@ -273,21 +261,15 @@ class ScheduledRun(NamedTuple):
 def enqueue_child(
     name: str, options: Options, given: str, parent: tuple[str, int], *, restarts: int = 0, **kept: Any
 ) -> EnqueueResult:
-    """Enqueue a child run of the workflow `name`, with the serialized arguments `given`.
-
-    Unless `options` has an id, one is built from `parent`, which is (parent id, step number), and from
-    `restarts`, the number of times that the parent has called continue_as_new(). If that id is taken, for
-    example by a child from before a retry, the next free one is used.
-
-    Other keyword arguments are passed to `enqueue_one()`.
-    """
+    """Enqueue a child run of the workflow `name`, with the serialized arguments `given`."""
     if options.id is not None:
         return enqueue_one(name, options, given, parent, **kept)
+    # `restarts` counts the parent's continue_as_new() calls, after which its step numbers repeat.
     own = build_child_id(parent, counter=restarts + 1)
     while True:
         try:
             return enqueue_one(name, options.changed(id=own, on_conflict="reject"), given, parent, **kept)
-        except (WorkflowIDInUse, ConflictingWorkflow):
+        except (WorkflowIDInUse, ConflictingWorkflow):  # A child from before a retry may have the id.
             [own] = find_free_ids(parent, [None], routing.current(), restarts + 1)
 
 
@@ -303,9 +285,7 @@ def enqueue_one(
 ) -> EnqueueResult:
     """Enqueue a run of the workflow `name`, with the serialized arguments `given`.
 
-    If a run with the same id or deduplication id exists, either return it or raise an exception, depending on
-    the options `on_conflict` and `on_duplicate`. `headers` is extra metadata to store with the run. If
-    `makes_queue` is True, a missing queue is created.
+    If the run is a duplicate, return the existing run or raise an exception, as `options` specifies.
     """
     using = using or routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_about_other_transaction(using)
@@ -381,15 +361,11 @@ def build_children(
     restarts: int,
     is_many: bool,
 ) -> list[dict[str, Any]]:
-    """Return a dict of column values for each child run that a workflow starts, without inserting any.
-
-    The children's ids are built from `parent`, which is (parent id, step number), and `restarts`, the number
-    of times that the parent has called continue_as_new(). In a bulk enqueue (`is_many`), each id also ends
-    with the child's position.
-    """
+    """Return a dict of column values for each child run that a workflow starts, without inserting any."""
     routing.for_enqueue(options.queue, from_body=True)
     _warn_about_early_expiry(name, options)
     shared = run_params(name, options, parent)
+    # `restarts` counts the parent's continue_as_new() calls, after which its step numbers repeat.
     if not is_many:
         return [
             {**shared, "id": build_child_id(parent, counter=restarts + 1), "input": encoded(name, calls[0])}
@@ -410,10 +386,7 @@ def build_children(
 def _build_columns(
     name: str, options: Options, calls: Sequence[Call], headers: str
 ) -> dict[str, Sequence[Any]]:
-    """Return the values that vary between runs enqueued in bulk, as named lists with one item per call.
-
-    These are the serialized arguments, and any limit keys, partition keys and headers that depend on them.
-    """
+    """Return the columns that differ between runs enqueued in bulk, as {name: [one value per run]}."""
     known = workflows.get(name) if name in workflows else None
     names = known.parameters if known else ()
     columns: dict[str, Sequence[Any]] = {"inputs": [serializer.encode_call(*call, names) for call in calls]}

@@ -63,10 +63,7 @@ class Fingerprints:
 
 
 def build_publisher_mark(publisher: str) -> str:
-    """Return the JSON that is stored with a `get_event()` result to record which run published the event.
-
-    `erase()` searches for this JSON to find copies of the publisher's data.
-    """
+    """Return JSON that names the run which published an event, so that `erase()` can find copies of it."""
     return json.dumps({"event_of": publisher})
 
 
@@ -104,10 +101,9 @@ def dump_call(call: Call) -> str:
 
 
 def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator[str]:
-    """Yield the current hash of a call, and then the older hashes under which it may have been stored.
+    """Yield the hash of a workflow call, followed by the hashes that it had under earlier settings.
 
-    A hash covers the workflow's name, the run id if the caller chose one, and the JSON arguments in `texts`.
-    Older hashes come from a previous secret key, for example, or from before a model was renamed.
+    For example, rotating SECRET_KEY or renaming a model changes the hash.
     """
     if name in workflows:  # A renamed workflow keeps its fingerprints.
         name = next(iter(workflows.get(name).aliases), name)
@@ -119,30 +115,22 @@ def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator
 
 
 def rehash_with_secret(fingerprint: str, secret: Secret = None) -> str:
-    """Return a call's argument hash (`fingerprint`), hashed again with `secret` or else with SECRET_KEY.
-
-    This is for encrypted copies of a run, where the original hash would let someone guess the arguments.
-    """
+    """Return the HMAC of an argument hash, which can't be used to guess the arguments without the key."""
     return hash_text(fingerprint[:LENGTH], secret or settings.SECRET_KEY)[:LENGTH] + fingerprint[LENGTH:]
 
 
 def iter_with_rehashed(fingerprints: Iterable[str]) -> Iterator[str]:
-    """Yield each argument hash, followed by that hash rehashed with each of the project's secret keys.
-
-    When a run is forked and the copy is encrypted, its stored hashes are rehashed with a secret key. Trying
-    all these forms lets the copy recognize the calls that the original run made.
-    """
+    """Yield each hash, followed by its HMAC under each of the project's secret keys."""
     for fingerprint in fingerprints:
         yield fingerprint
+        # An encrypted fork stores only the HMACs, but must still recognize the original run's calls.
         yield from (rehash_with_secret(fingerprint, secret) for secret in iter_secrets() if secret)
 
 
 def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:
-    """Yield each form in which the same arguments may have been encoded when an earlier hash was computed.
+    """Yield the parsed JSON arguments, and then variants that name the same model instances differently.
 
-    `texts` holds the arguments as JSON, and each form is a list of the parsed values. The first keeps model
-    instances as they are. The others refer to them differently, for example by a model's former label or the
-    alias of a replica.
+    For example, an older hash may have used a model's former label, or the alias of a replica.
     """
     spellings: dict[Spelling, Spelling] = {}
 
@@ -172,13 +160,11 @@ def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:
 
 
 def _list_spellings(tag: str, label: str, using: str) -> list[Spelling]:
-    """List each (type tag, model label, database alias) under which a model instance may have been stored.
-
-    The given triple comes first. The others cover the model's former labels and the database's replicas.
-    """
+    """List each (type tag, model label, database alias) that may refer to the same table as the given one."""
     spellings = [(tag, label, using)]
     if (model := find_model(label)) is not None:
         primary = find_primary(model, using)
         copies = [alias for alias in connections if find_primary(model, alias) == primary]
+        # Add the model's former labels and the database's replicas.
         spellings += product((INSTANCE_TAG, REFERENCE_TAG), list_labels(model), copies)
     return list(dict.fromkeys(spellings))

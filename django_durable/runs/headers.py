@@ -79,7 +79,7 @@ class ContextHook(Protocol):
 
 
 def capture() -> dict[str, Any]:
-    """Return headers for a new run with the current language, time zone and values of the context hooks."""
+    """Return headers for a new run with the current language, time zone and DURABLE["CONTEXT"] values."""
     if (inherited := _inherited.get()) is not None:
         return inherited
     headers: dict[str, Any] = {}
@@ -94,7 +94,7 @@ def capture() -> dict[str, Any]:
 
 
 def capture_without_locale() -> dict[str, Any]:
-    """Return headers for a new run with the values of the context hooks, but no language or time zone."""
+    """Return headers for a new run with the DURABLE["CONTEXT"] values, but no language or time zone."""
     inherited = _inherited.get()
     if inherited is None:
         return _capture_hooks()
@@ -112,7 +112,7 @@ def _capture_hooks() -> dict[str, Any]:
 
 @contextmanager
 def inheriting_context(headers: Mapping[str, Any]) -> Iterator[None]:
-    """Within the block, new runs take their context from these headers instead of from the caller."""
+    """Give runs enqueued in the block the language, time zone and DURABLE["CONTEXT"] values in `headers`."""
     # The keys of hooks are dotted paths.
     context = {
         key: value
@@ -181,12 +181,7 @@ def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
 
 
 def replace_row_keys(run: Run | WorkflowStatus, call: Call) -> tuple[RowKey, ...]:
-    """Return the model rows that a run should be linked to if its arguments are replaced by `call`.
-
-    A workflow's `about=` option links a run to rows in its arguments, as strings such as "shop.order:7". If
-    the argument changes from order 7 to order 8, the result has "shop.order:8" instead. Links that didn't
-    come from the arguments are kept. Nothing is saved.
-    """
+    """Return the keys of the rows that `about=` would link a run to, if `call` replaced its arguments."""
     keys = read_row_keys(run.headers)
     if not workflows.knows(run.name):
         return keys
@@ -194,6 +189,7 @@ def replace_row_keys(run: Run | WorkflowStatus, call: Call) -> tuple[RowKey, ...
     if not known.about:
         return keys
     if keys:
+        # Keep only the links that didn't come from the old arguments.
         stored = serializer.decode_call(run.input, run.serialization)
         replaced = expand_row_keys(find_row_keys(known.about, known.arguments(*stored)))
         keys = tuple(key for key in keys if key not in replaced)
@@ -208,14 +204,10 @@ def build_restart_headers(run: Run, args: tuple[Any, ...], kwargs: dict[str, Any
 
 
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:
-    """Build the headers that make the database enqueue the workflow `name` if a run ends unsuccessfully.
-
-    `header` is the header to set: one is for the workflow that undoes the run's steps, and another is for its
-    `on_failure` handler. `columns` are column values for the new run, such as its queue.
-    """
+    """Build the headers that name the undo or `on_failure` workflow to enqueue if a run doesn't succeed."""
     # The new run gets its argument from its own headers. Its input only selects the project's serializer.
     empty = {"input": serializer.encode_call((), {}), "serialization": serializer.own().tag}
-    given = {column: value for column, value in columns.items() if value}
+    given = {column: value for column, value in columns.items() if value}  # such as the new run's queue
     return {header: {"name": name, **empty, **given}, FORMAT_HEADER: FOLLOW_UP_FORMAT}
 
 
@@ -236,19 +228,17 @@ def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None
 
 
 def default_context(using: str) -> Context:
-    """Return a new `contextvars.Context` in which to execute a run from the database `using`.
-
-    The context is marked as having the default language and time zone, so `restored()` activates them only if
-    the run has different ones. This avoids a lock in Django that all threads share.
-    """
+    """Return a new `contextvars.Context` in which to execute a run from the database `using`."""
     context = Context()
+    # This lets restored() skip activating the default language and time zone, which would take a lock in
+    # Django that all threads share.
     context.run(_has_defaults.set, True)
     context.run(DatabaseScope(using).__enter__)
     return context
 
 
 def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContextManager[None]:
-    """Return a context manager that activates the language, time zone and hook values in a run's headers."""
+    """Return a context manager that activates a run's language, time zone and DURABLE["CONTEXT"] values."""
     has_defaults = _has_defaults.get()
     if has_defaults:
         # The workflow function may change the defaults and then be executed again in this context.
@@ -283,11 +273,9 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
 
 
 def _rename_old_tenant_hook(headers: dict[str, Any]) -> dict[str, Any]:
-    """Return the headers, with the tenant copied from a legacy hook's key to the built-in hook's key.
-
-    Up to version 0.5.0, projects copied a DURABLE["CONTEXT"] hook named Tenant from the manual. This lets
-    their runs keep the tenant after the project switches to the built-in hook.
-    """
+    """Convert the header of a project's former Tenant hook for TenantContext, and return the headers."""
+    # Up to version 0.5.0, projects copied a DURABLE["CONTEXT"] hook named Tenant from the manual. Their runs
+    # must keep the tenant after the project switches to the built-in hook.
     for path, value in headers.items():
         if path.endswith(".Tenant") and isinstance(value, str) and path not in settings().context:
             return {TENANT_HOOK: value, **headers}

@@ -1,14 +1,7 @@
 """Generates the ids of new runs and of their children.
 
-By default, the id of a top-level run is a UUIDv7, and a child's id is built from its parent's id and the
-number of the step that starts it.
-
-When a retry or a rewind repeats such a step, the earlier children still exist, so a counter is added to the
-new children's ids and increased until they are unused. An existing run with a matching id can't belong to the
-current call, because children are always committed together with the step result that lists them.
-
-Step numbers also restart after continue_as_new(), so the counter starts at the number of restarts plus one.
-That skips the ids of earlier children without a query, and avoids reusing the ids of pruned runs.
+By default, a top-level run's id is a UUIDv7. A child's id consists of its parent's id and the number of the
+step that starts it, plus a counter if that step number has been used before.
 """
 
 from __future__ import annotations
@@ -72,13 +65,9 @@ COUNTERS_PER_QUERY = 100
 
 
 def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, counter: int = 1) -> str:
-    """Build the id of a child run, in the format "<parent id>-<step number>[.<counter>][-<index>]".
-
-    `parent` is (parent id, step number). `counter` is how often the step number has been used, for example
-    by retries, and is omitted if it is 1. `index` numbers the children if the step starts several. If the id
-    would be too long, the parent id is replaced by its hash.
-    """
+    """Build the id of a child run, in the format "<parent id>-<step number>[.<counter>][-<index>]"."""
     parent_id, number = parent
+    # `counter` tells apart repetitions of the step, such as retries. `index` numbers the step's children.
     tail = f"-{number}" + (f".{counter}" if counter > 1 else "") + (f"-{index}" if index else "")
     if len(parent_id.encode()) + len(tail) <= MAX_BYTES:
         return f"{parent_id}{tail}"
@@ -88,25 +77,20 @@ def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, counter
 def find_free_ids(
     parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, counter: int = 1
 ) -> list[str]:
-    """Return unused run ids for the child runs that one step starts.
-
-    `parent` is (parent id, step number), and `indexes` has each child's position within the step. `counter`
-    is a number in the ids, which is increased until none of them is taken, for example by a child from before
-    a retry.
-    """
+    """Return unused run ids for the child runs that one step starts."""
+    # An existing run can't belong to this call, because children are committed together with the step result
+    # that lists them. After continue_as_new(), callers start the counter at the number of restarts plus one,
+    # which skips earlier children without a query and avoids reusing the ids of pruned runs.
     while True:
         ids = [build_child_id(parent, index, counter=counter) for index in indexes]
         if not _find_taken(ids, using):
             return ids
+        # An id is taken, for example by a child from before a retry.
         counter = _find_free_counter(parent, indexes[0], counter, using)
 
 
 def _find_free_counter(parent: tuple[str, int], first: ChildIndex, counter: int, using: str) -> int:
-    """Return the lowest counter above `counter` that gives a step's first child run an unused id.
-
-    A child's id includes a counter, so that a repeated step can start new children. `parent` is (parent id,
-    step number), and `first` is the index of the first child.
-    """
+    """Return the next value of `counter` for which `build_child_id()` gives an id that no run has."""
     for start in count(counter + 1, COUNTERS_PER_QUERY):
         ids = {
             build_child_id(parent, first, counter=each): each

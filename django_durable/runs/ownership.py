@@ -7,15 +7,6 @@ even notice the failover, if it uses a connection pooler or opened its connectio
 The writer therefore keeps a note of each commit, called a *witness*, and every batch first checks that those
 commits still exist. If one is missing, the claim is revoked and the write fails with Superseded, as if
 another worker had taken over. The run is then replayed from the records that are left.
-
-A commit that saved a step result is checked by looking for the step's row. Any other commit, such as an event
-that a step sets, is checked by comparing the database server's start time. An ordinary restart changes that
-time too, so the check also passes if the commit's transaction is still the last to have locked the run's row.
-The crash of a single server process doesn't change the start time, but it loses no writes either, because
-batches commit synchronously.
-
-Once a new step result is saved, the witnesses checked by that write are dropped, because a server that has a
-commit also has all earlier ones.
 """
 
 from __future__ import annotations
@@ -31,14 +22,11 @@ from django_durable.database.statements import plain_array, text_array
 
 
 class Witness(NamedTuple):
-    """A note of a commit, kept in memory so that the worker can later check that no failover has lost it.
-
-    If the commit saved a step result, it is identified by `step`. Otherwise it is identified by the database
-    server's start time (`server`) and the transaction id (`xid`).
-    """
+    """A note of a commit, kept in memory so that the worker can later check that no failover has lost it."""
 
     confirmed_at: float
-    step: int | None = None
+    step: int | None = None  # identifies a commit that saved a step result
+    # Any other commit is identified by the database server's start time and the transaction id.
     server: int | None = None
     xid: int | None = None
 
@@ -54,29 +42,20 @@ class Witnesses:
         self._lock = threading.Lock()
 
     def find(self, fences: Iterable[Fence]) -> dict[Fence, tuple[Witness, ...]]:
-        """Return the commits that are remembered for these runs, as {(run id, claim token): commits}.
-
-        Runs without any are left out.
-        """
+        """Map each of these runs to its recent commits, if it has any, to check them after a failover."""
         known = self._witnesses
         return {fence: found for fence in fences if (found := known.get(fence))} if known else {}
 
     def add_step(self, fence: Fence, step: int, checked: Sequence[Witness]) -> None:
-        """Remember that a step's result was committed, so that later writes can check that it still exists.
-
-        `checked` lists the earlier commits that were verified when this step was saved. They no longer need
-        checking, so they are dropped.
-        """
+        """Remember a committed step result, so that later writes can check that it still exists."""
         with self._lock:
+            # Drop the commits that this write has checked. A server that has a commit also has all earlier
+            # ones.
             kept = [witness for witness in self._witnesses.get(fence, ()) if witness not in checked]
             self._witnesses[fence] = (*kept, Witness(time.monotonic(), step))
 
     def add_write(self, fence: Fence, server: int, xid: int) -> None:
-        """Remember a commit that stored no step result, so that its loss in a failover can be detected.
-
-        `fence` identifies the run and this worker's claim on it. `server` is the database server's start
-        time, and `xid` is the transaction id.
-        """
+        """Remember a commit that stored no step result, so that its loss in a failover can be detected."""
         with self._lock:
             # Keep only the latest commit for each start time of the server.
             kept = [witness for witness in self._witnesses.get(fence, ()) if witness.server != server]
@@ -88,20 +67,17 @@ class Witnesses:
 
 
 def are_single_steps(expected: Mapping[Fence, Sequence[Witness]]) -> bool:
-    """Return whether each run has just one commit to verify, and that commit saved a step result.
-
-    `expected` lists each run's recent commits, which a database failover could have lost. A step result is
-    simple to verify, because it is enough that its row still exists.
-    """
+    """Return whether checking these runs for a failover takes just one stored step result per run."""
     return all(len(witnesses) == 1 and witnesses[0].step is not None for witnesses in expected.values())
 
 
 def build_check_params(expected: Mapping[Fence, Sequence[Witness]], *, with_ages: bool) -> dict[str, str]:
-    """Build the parameters of the SQL fragment `lost_commits`, which finds commits that a failover has lost.
-
-    Pass `with_ages=True` if the check runs in a transaction that is already open. The age of each commit is
-    then included, so that a commit too recent for the transaction's snapshot isn't mistaken for a lost one.
-    """
+    """Build the parameters of the SQL fragment `lost_commits`, which finds commits lost in a failover."""
+    # A commit that saved a step result is checked by looking for the step's row. Any other commit, such as an
+    # event that a step sets, is checked by comparing the database server's start time. An ordinary restart
+    # changes that time too, so the check also passes if the commit's transaction is still the last to have
+    # locked the run's row. The crash of a single server process doesn't change the start time, but it loses
+    # no writes either, because batches commit synchronously.
     rows = [(fence.workflow_id, *witness) for fence, witnesses in expected.items() for witness in witnesses]
     ids, times, steps, servers, xids = zip(*rows, strict=True) if rows else [()] * 5
     now = time.monotonic()
@@ -110,6 +86,8 @@ def build_check_params(expected: Mapping[Fence, Sequence[Witness]], *, with_ages
         "steps": plain_array(steps),
         "servers": plain_array(servers if any(servers) else ()),
         "xids": plain_array(xids if any(servers) else ()),
+        # A check inside an open transaction needs the ages, so that a commit too recent for the transaction's
+        # snapshot isn't mistaken for a lost one.
         "ages": plain_array([f"{now - confirmed_at:.6f}" for confirmed_at in times] if with_ages else ()),
     }
 

@@ -65,11 +65,7 @@ class StoredPayload(NamedTuple):
 
 
 class PersonalRuns:
-    """The runs in one database that hold a person's data, collected to decide which of them can be erased.
-
-    It includes the runs whose `about=` names a row in `keys`, such as "shop.customer:7", and the runs listed
-    in `ids`, with their children, forks, undos and failure handlers.
-    """
+    """The runs in one database that hold a person's data, collected to decide which of them can be erased."""
 
     def __init__(self, keys: Sequence[str], ids: Collection[str], caller: str | None, using: str) -> None:
         self.caller = caller  # the run that has asked for the erasure
@@ -129,11 +125,8 @@ class PersonalRuns:
         return any(each and each.isdisjoint(self.keys) for each in owners)
 
     def _find_owners(self, key: str) -> set[str]:
-        """Return the keys of the people who own a row, such as {"shop.customer:3"} for "shop.order:7".
-
-        A person is any row of the same model as a row that is being erased. Owners are found by following
-        cascading and protecting foreign keys.
-        """
+        """Follow a row's foreign keys to its owners, such as {"shop.customer:3"} for "shop.order:7"."""
+        # An owner is any row of the same model as a row that is being erased.
         if _get_label(key) in self._labels:
             return {key}
         if key not in self._owners:
@@ -144,12 +137,7 @@ class PersonalRuns:
         return self._owners[key]
 
     def _collect_dependents(self) -> set[str]:
-        """Return the ids of other runs that still depend on one of the person's runs.
-
-        For example, another run may be waiting for a result. Runs that have ended are included only if they
-        can be retried or resumed. The dependencies are also added to `self.needs`, so that they aren't
-        erased.
-        """
+        """Return the ids of other runs that still depend on the runs being erased, such as for a result."""
         if not self.runs:
             return set()
         uses: defaultdict[str, set[str]] = defaultdict(set)
@@ -169,11 +157,11 @@ class PersonalRuns:
                     self.needs[follows].add(run.pk)
         dependents = {run.pk for run in self.rows.filter(pk__in=uses) if _may_continue(run)}
         for dependent in dependents:
-            self.needs[dependent] |= uses[dependent]
+            self.needs[dependent] |= uses[dependent]  # This keeps their dependencies from being erased.
         return dependents - self.runs.keys()
 
     def _iter_waits(self) -> Iterator[tuple[str, str]]:
-        """Yield (waiting run id, awaited run id) for each wait for a result or event of the person's runs."""
+        """Yield (waiting run id, awaited run id) for each run that is waiting for a run being erased."""
         is_for_run = Q(wait_topic__in=["any", *(f"run {run}" for run in self.runs)])
         waiters = self.rows.filter(is_for_run | Q(wait_topic__startswith="event "), status=Status.WAITING)
         for waiter, topic, several in waiters.values_list("pk", "wait_topic", "wait_topics"):
@@ -185,7 +173,7 @@ class PersonalRuns:
                     yield from ((waiter, run) for run in self.runs if name.startswith(f"{run} "))
 
     def _iter_mentions(self) -> Iterator[tuple[str, str]]:
-        """Yield (run id, mentioned id) where an unfinished run's data names one of the person's runs."""
+        """Yield (run id, mentioned id) for each unfinished run whose data mentions a run being erased."""
         # The caller may have the ids only to pass them to erase(), and may be waiting for the erasure.
         unfinished = (
             self.rows.filter(status__in=ACTIVE).exclude(pk__in=[*self.runs, self.caller]).values("pk")
@@ -198,11 +186,7 @@ class PersonalRuns:
                 yield from ((payload.run, ids[each]) for each, _ in SCALAR.findall(text) if each in ids)
 
     def find_key_holders(self, pks: Mapping[Any, object]) -> set[str]:
-        """Return the ids of the person's runs that may still load a row that is about to be deleted.
-
-        `pks` gives the primary key of each such row, as in {"shop.order:7": 7}. A run matches if its `about=`
-        names the row and its stored data contains the primary key.
-        """
+        """Return the ids of the runs that still need the primary key of a row that is about to be deleted."""
         live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _owes_undo(run)]
         # An undo or a handler reads the payloads of the run that it follows.
         in_use = {each for run in live for each in (run.pk, run.headers.get(FOLLOWS_HEADER))}
@@ -212,6 +196,7 @@ class PersonalRuns:
             if not (payload.run in self.spared or payload.is_for_undo):
                 continue
             about = expand_row_keys(read_row_keys(self.runs[payload.run].headers))
+            # `pks` maps row keys to primary keys, as in {"shop.order:7": 7}.
             wanted = {_as_scalar(pks[key]) for key in about if key in pks}
             text = serializer.convert_to_json(payload.text, payload.tag) or ""
             if not wanted.isdisjoint(chain.from_iterable(SCALAR.findall(text))):
@@ -219,14 +204,11 @@ class PersonalRuns:
         return holders
 
     def _remembers(self, parent: WorkflowStatus, child: WorkflowStatus) -> bool:
-        """Return whether the parent run may still know the child run's id, and so may ask for its result.
-
-        If the parent has called continue_as_new() since it started the child, the id must appear in the
-        parent's stored data, such as its arguments.
-        """
+        """Return whether a parent run could still ask for the result of this child run."""
         restarted_at = parent.headers.get(RESTARTED_AT_HEADER)
         if restarted_at is None or aware(child.created_at) >= datetime.fromisoformat(restarted_at):
             return True
+        # After continue_as_new(), the parent knows the child's id only if its stored data contains it.
         payloads = _iter_payloads([parent.pk], self.using)
         texts = [serializer.convert_to_json(payload.text, payload.tag) for payload in payloads]
         return any(text is None or json.dumps(child.pk, ensure_ascii=False) in text for text in texts)
@@ -235,7 +217,7 @@ class PersonalRuns:
         self.kept |= dict.fromkeys((each for each in ids if self.kept.get(each) != Kept.SHARED), reason)
 
     def _keep_needed(self, run_ids: Collection[str]) -> None:
-        """Protect the direct and indirect dependencies of these runs from the erasure."""
+        """Mark every run that these runs depend on, directly or indirectly, so that `erase()` keeps it."""
         while run_ids:
             needed = {each for run_id in run_ids for each in self.needs[run_id] if each in self.runs}
             run_ids = needed - self.kept.keys()
@@ -370,11 +352,7 @@ def _may_continue(run: WorkflowStatus) -> bool:
 
 
 def _owes_undo(run: WorkflowStatus) -> bool:
-    """Return whether the run has steps to undo but can't proceed, in which case it must not be erased.
-
-    This applies to a run that was undoing another run's steps and ended without success, and to a quarantined
-    run that has steps with an `undo`.
-    """
+    """Return whether the run is an unsuccessful undo, or is quarantined with steps still to undo."""
     if run.name == UNDO_WORKFLOW:
         return run.status not in (*ACTIVE, Status.SUCCESS)
     return run.status == PARKED and _has_undo(run)

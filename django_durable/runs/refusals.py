@@ -22,10 +22,7 @@ STARTING_OVER = frozenset({"fork", "again", "rewind"})
 
 
 class RunFacts(NamedTuple):
-    """The facts about a run that decide which commands, such as cancel or retry, may be applied to it.
-
-    The last three fields are loaded only for forking a run, rewinding it or starting it again.
-    """
+    """The facts about a run that decide which commands, such as cancel or retry, may be applied to it."""
 
     id: str
     name: str
@@ -35,6 +32,7 @@ class RunFacts(NamedTuple):
     undo_status: str | None  # None if no undo has been enqueued yet, or if it has been deleted
     is_held: bool
     is_backing_off: bool
+    # The remaining fields are loaded only for forking a run, rewinding it or starting it again.
     first_step_with_undo: int | None
     last_child_to_undo: int | None  # the last step that started a run whose undo has yet to succeed
     has_selection: bool
@@ -168,7 +166,7 @@ def read_facts(ids: Sequence[str], using: str, *, starts_over: bool = False) -> 
 
 
 def find_refusals(verb: str, ids: Sequence[str], using: str, from_step: int = 1) -> dict[str, Refusal | None]:
-    """Map each existing run's id to why a command (`verb`, such as "cancel") is refused, or to None."""
+    """Return {run id: why it refuses a command such as "cancel", or None if it allows the command}."""
     runs = read_facts(ids, using, starts_over=verb in STARTING_OVER)
     return {run.id: find_refusal(verb, run, from_step) for run in runs}
 

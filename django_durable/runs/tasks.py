@@ -1,7 +1,7 @@
-"""The engine's interface to `django.tasks`, whose backend is implemented in a higher layer.
+"""Lets workers and commands send the `task_finished` signal without importing the `django.tasks` backend.
 
-The code that stores the final status of a task sends `task_finished` after the commit. This way the signal is
-sent only once, and it agrees with the stored result.
+Whoever stores a task's final status sends the signal after the commit, so that it is sent only once and
+agrees with the stored result.
 """
 
 from __future__ import annotations
@@ -46,8 +46,7 @@ class BaseTaskDeclaration(WorkflowDeclaration, ABC):
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
         """Return whether the task succeeded, and Django's logger is the only receiver of `task_finished`.
 
-        If so, the caller can use `log_finished()` instead of `send_finished()`, which may block or run the
-        project's code.
+        In that case, `log_finished()` is enough. Unlike `send_finished()`, it can't block.
         """
 
     @abstractmethod

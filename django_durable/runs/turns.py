@@ -2,9 +2,6 @@
 
 With these options, runs that share a deduplication id execute one at a time, as with `ordered=True`. A
 retried or forked run waits behind the others, and a schedule skips an occurrence while the id is in use.
-
-A run's `deduplication_id` column is cleared when it starts, so the unique index allows one waiting run in
-addition to the one that is executing. See docs/adr/0011-turns.md.
 """
 
 from __future__ import annotations
@@ -41,16 +38,11 @@ def resolve_duplicate(
 ) -> EnqueueResult:
     """Enqueue a run with `insert()`, handling a duplicate as on_duplicate="follow" or "replace" requires.
 
-    A duplicate is an unfinished run with the same deduplication id.
-
-    * "follow" updates a duplicate that hasn't started with the new options and serialized arguments
-      (`given`). If the duplicate has started, a new run is queued behind it.
-    * "replace" cancels the duplicates. If one of them is making this call (its id is `caller`), the new run
-      waits for it instead.
-
-    Raise Deduplicated if the duplicate has `ordered=True`, or if "follow" would update a run of a different
-    workflow.
+    "follow" updates the existing run if it hasn't started, and otherwise queues the new run behind it.
+    "replace" cancels the existing runs. Raise Deduplicated if the existing run is incompatible.
     """
+    # A run's `deduplication_id` column is cleared when it starts, so the unique index allows one waiting run
+    # in addition to the one that is executing. See docs/adr/0011-turns.md.
     if not options.follows_or_replaces:
         return insert()
     using = routing.for_enqueue(options.queue)
@@ -59,6 +51,7 @@ def resolve_duplicate(
     def insert_and_cancel() -> EnqueueResult:
         run = insert()
         if options.on_duplicate == "replace" and run.created_at is not None:
+            # If a duplicate is making this call, the new run waits for it instead of cancelling it.
             _cancel_others(run.id, key, caller, using)
         return run
 
@@ -76,7 +69,7 @@ def resolve_duplicate(
                     # id may need that row, while this one would wait for the id.
                     transaction.set_rollback(True, using)
                     return None
-                if holder.headers.get(TURN_HEADER, key) != key:
+                if holder.headers.get(TURN_HEADER, key) != key:  # It has ordered=True.
                     raise
                 has_started = holder.executor_id or holder.last_executor
                 if options.on_duplicate == "follow" and not has_started:
@@ -100,12 +93,7 @@ def resolve_duplicate(
 
 
 def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> tuple[str | None, str | None]:
-    """Choose the (deduplication id, argument hash) to store when a task with `unique` is enqueued.
-
-    `ids` and `hashes` are the candidates: the current value first, then those from older settings or
-    releases. Prefer a candidate that an unfinished run in `queue` already has, so that the duplicate is
-    detected. Otherwise take the first, or None if there are no candidates.
-    """
+    """Choose a `unique` task's (deduplication id, argument hash), preferring those of an unfinished run."""
     used: set[str] = set()
     if len(ids) > 1:
         using = routing.for_enqueue(queue)
@@ -123,6 +111,8 @@ def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> t
             )
         )
         used = {turns.get(key, key) for (key,) in found}
+    # Each list has the current value first, then those from older settings or releases. Reusing a value lets
+    # the insert detect the duplicate. If none is in use, max() returns the first.
     chosen_id = max(ids, key=lambda each: each in used, default=None)
     chosen_hash = max(hashes, key=lambda each: each in used, default=None)
     return chosen_id, chosen_hash

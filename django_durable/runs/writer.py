@@ -82,11 +82,7 @@ class Writer:
         self.submit(*[Receipt(Ending(run.fence, Released(is_unstarted))) for run in runs])
 
     def exit_if_forked(self) -> None:
-        """A hook that does nothing by default.
-
-        The worker's writer overrides it to exit if it is called in a forked process, which has no writer
-        thread.
-        """
+        """Exit if this is a forked copy of a worker, which has no writer thread. Do nothing by default."""
 
     def resume(self, fence: Fence) -> None:
         """Accept a run's writes again after one has failed. Call this before replaying its workflow function.
@@ -98,8 +94,7 @@ class Writer:
     def joining(self) -> Iterator[Callable[[Write], Any]]:
         """Yield a function that executes a write in the caller's transaction and returns its result.
 
-        Commit the transaction before leaving the block, because the writes are assumed to be committed on
-        exit. The function raises CommittedBefore if it is given a step result that has already been saved.
+        The caller must commit before leaving the block.
         """
         batches: list[Batch] = []
 
@@ -111,7 +106,7 @@ class Writer:
                 raise batch.errors[receipt]
             if batch.ready.total():
                 notify_workers(self.using)
-            if batch.answers[receipt] is False:
+            if batch.answers[receipt] is False:  # The step's result had already been saved.
                 batch.confirm()
                 raise CommittedBefore
             batches.append(batch)

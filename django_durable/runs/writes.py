@@ -84,8 +84,7 @@ class Change(NamedTuple):
 class Ending(NamedTuple):
     """A request to save the outcome of executing a run, such as a result, an error or the start of a wait.
 
-    Saving a wait suspends the run. If the wait is already over, the run isn't suspended, and the write
-    returns False.
+    For a wait, the write suspends the run, or returns False if there is nothing left to wait for.
     """
 
     fence: Fence
@@ -106,11 +105,7 @@ Write = Checkpoint | Children | Change | Ending
 
 
 class Receipt:
-    """A future for a database write. Any thread can wait for its result, which is stored in `answer`.
-
-    For a write that saves a step result or inserts child runs, False means that an earlier try had already
-    committed it.
-    """
+    """A future for a database write. Any thread can wait for its result, which is stored in `answer`."""
 
     __slots__ = (
         "_callbacks",
@@ -132,6 +127,7 @@ class Receipt:
         self.is_last = is_last or type(write) is Ending  # whether no later call of the run will wait for it
         self.is_blocked = False  # whether a row that it needs has stayed locked
         self.is_done = False
+        # For a step result or child runs, False means that an earlier try had already committed the write.
         self.answer: Any = None
         self.error: BaseException | None = None
         self.failures = 0

@@ -118,10 +118,9 @@ def schedule(
 
 
 def _check_target(target: Any, call: Call) -> tuple[Schedulable, Source]:
-    """Validate the workflow or task that `@schedule` decorates, and the (args, kwargs) in `call`.
+    """Raise TypeError unless `target` is a workflow or task that can be scheduled with these arguments.
 
-    Return the object to enqueue, and the `Source` that gives its name and function. Raise TypeError if the
-    target can't be scheduled or doesn't accept the arguments.
+    Return (the object to enqueue, its declaration).
     """
     if hasattr(target, "as_scheduled"):
         task = target.as_scheduled(*call)

@@ -92,15 +92,12 @@ class Scheduler:
 
     @property
     def may_fire(self) -> dict[str, list[str]]:
-        """The SQL parameters that restrict this worker to the schedules for which it may start runs.
-
-        * "declared": the schedules that its code declares.
-        * "opened": the workflows that have `schedulable=True`.
-        * "put_off": the schedules to skip, because they await a retry or belong to another database.
-        """
+        """The SQL parameters that restrict this worker to the schedules for which it may start runs."""
         now = time.monotonic()
         self._retry_at = {name: until for name, until in self._retry_at.items() if until > now}
         skipped = [*self._retry_at, *declared_elsewhere(self.using)]
+        # "declared" has the schedules in this worker's code, and "opened" the workflows with
+        # schedulable=True.
         return {"declared": list(declared), "opened": schedulable_names(), "put_off": skipped}
 
     def run_once(self, lookback: float | None = None) -> int:
@@ -256,18 +253,13 @@ def _build_run(row: DueSchedule, occurrence: datetime) -> ScheduledRun:
 def _merge_options(
     workflow: str, queue: str | None, given: str, serialization: str, call: str | None
 ) -> Options:
-    """Return the options for a scheduled run: the workflow's own, overridden by the schedule's.
-
-    `given` is the schedule's options as JSON.
-
-    `call` is the run's serialized arguments. Unless it is None, they fill in the placeholders of options such
-    as `limit_key`.
-    """
+    """Return the options for a scheduled run: the workflow's own, overridden by the schedule's."""
     own = workflows.get(workflow).options if workflow in workflows else Options()
     changes = json.loads(given) | ({} if queue is None else {"queue": queue})
     options = own.changed(**changes, on_duplicate="return_existing")
     if call is None:
         return options
+    # Fill in the placeholders of options such as `limit_key` from the run's serialized arguments.
     return workflows.get(workflow).fill_options(options, *serializer.decode_call(call, serialization))
 
 

@@ -219,13 +219,11 @@ def _set_call(
 
 
 def _update_options(row: Schedule, target: ScheduleTarget) -> dict[str, Any]:
-    """Return the run options to store for a schedule whose arguments are changing.
-
-    `target` is its workflow or task, resolved with the new arguments. Options that `using()` set are kept,
-    and those that a task derives from its arguments, such as a deduplication id, are recomputed.
-    """
+    """Return the run options to store for a schedule whose arguments are changing."""
     if not row.options:
         return {}
+    # Keep the options that using() set. Recompute those that a task derives from its arguments, such as a
+    # deduplication id.
     before = get_changed_options(resolve_target(row.workflow, _decode_call(row)))
     given = {name: value for name, value in row.options.items() if before.get(name) != value}
     return get_changed_options(target) | given
@@ -245,13 +243,11 @@ def _find_database(name: str) -> str:
 
 
 def _choose_database(row: Schedule, using: str) -> str:
-    """Return the database of the schedule's queue.
-
-    Raise an error if saving the schedule there would create a second copy that also fires.
-    """
+    """Return the database to save the schedule in, which is that of its queue."""
     if not routing.has_several():
         return using
     queue = row.queue or workflows.get(row.workflow).options.queue
+    # Never leave copies of the schedule in two databases, because both would fire.
     if not row._state.adding:
         routing.require_queue_in(using, queue, "To move the schedule, delete it and create it again.")
     elif routing.pinned():
@@ -283,10 +279,7 @@ def get_schedule(name: str) -> Schedule:
 
 
 def _mark_due(row: Schedule, occurrences: Sequence[datetime]) -> Fired:
-    """Return a `Fired` object that tells `enqueue_runs()` to start a run for each of these scheduled times.
-
-    The runs start without the schedule's random delay (`jitter`).
-    """
+    """Build the input for `enqueue_runs()` that starts a run for each of these times, without jitter."""
     due = DueSchedule(
         **{field: getattr(row, field) for field in DueSchedule._fields if hasattr(row, field)}
         | {"options": json.dumps(row.options), "jitter": None, "now": occurrences[-1]}

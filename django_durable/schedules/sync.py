@@ -66,7 +66,7 @@ def sync(using: str, *, only_missing: bool = False) -> int:
 
 
 def _inherit_pauses(new_rows: list[Schedule], using: str) -> None:
-    """Pause each new schedule that was renamed, if it was paused under its most recent former name."""
+    """Keep renamed schedules paused, by copying `paused_at` from their old rows to their new ones."""
     dropped = list(_undeclared(using).order_by("-created_at"))
     for row in new_rows:
         predecessor = next((old for old in dropped if _is_renamed(old, row)), None)
@@ -121,9 +121,9 @@ def sync_after_migrate(
 
 
 def _move_pause(row: Schedule) -> bool:
-    """Keep a schedule paused after its queue has moved to another database, by pausing its row there.
+    """Copy a schedule's pause to the database that its queue has moved to.
 
-    Return True, or False without changing anything if that database is not migrated yet.
+    Return whether it was copied, which is impossible until that database is migrated.
     """
     target = routing.for_enqueue(declared[row.name].target.options.queue)
     executor = MigrationExecutor(connections[target])

@@ -31,11 +31,10 @@ NO_STATEMENTS = frozenset({"fragments"})
 
 
 class PlannerSetting(StrEnum):
-    """An option that changes how PostgreSQL plans a statement.
+    """An option in a .sql file's `-- planner` header, which changes how PostgreSQL plans the statement."""
 
-    A .sql file lists its options in a `-- planner` header line, separated by commas. By default, the plan is
-    generic, avoids sequential scans and is kept for five seconds.
-    """
+    # Options are separated by commas. Without any, a statement gets a generic plan that avoids sequential
+    # scans and is kept for five seconds.
 
     # The statement must read in index order. If the statistics show an empty queue or table, reading
     # everything and sorting it seems just as cheap, so sorts are disabled.

@@ -59,11 +59,8 @@ def check_storable(call: TaskCall) -> None:
 
 
 def _has_default_serializer() -> bool:
-    """Return whether the project uses the default JSON serializer.
-
-    Only the default serializer is safe to call merely for validation. A custom one may block, or write to
-    external storage.
-    """
+    """Return whether the project uses the default JSON serializer."""
+    # Only that one is safe to call just for validation. A custom one may block, or write to external storage.
     return serializer.own() is serializer.json_serializer
 
 
@@ -86,10 +83,7 @@ class _Normalizer:
             raise NotSerializable(self.where, ROOT, type(value).__name__, TOO_DEEP) from None
 
     def _convert(self, value: Any) -> Any:
-        """Return the value with nested sequences as lists, mappings as dicts, and bytes as strings.
-
-        This uses loops, because a comprehension would take a second stack frame for each level of nesting.
-        """
+        """Return the value with nested sequences as lists, mappings as dicts, and bytes as strings."""
         if type(value) in SCALARS:
             return value
         if type(value) is Reference and self.keeps_types:  # isinstance() would fetch its row.
@@ -97,6 +91,7 @@ class _Normalizer:
             return value
         if id(value) in self._converted:
             return self._converted[id(value)][1]
+        # Use loops, because a comprehension would take a second stack frame for each level of nesting.
         converted: Any
         if isinstance(value, str | bytes | int | float):
             converted = normalize_json(value)

@@ -234,10 +234,9 @@ class DurableBackend(BaseBackend):
     def _identify_call(
         self, task: AnyTask, args: list[Any], kwargs: dict[str, Any]
     ) -> tuple[list[str], list[str]]:
-        """Return (deduplication ids, argument hashes) for detecting a duplicate call of a task with `unique`.
+        """Return the (deduplication ids, argument hashes) that a duplicate of this task call may have.
 
-        The first item of each list is the one to store with the new run. The others are what an equal call
-        may have stored under older settings or releases. Both lists are empty if the task isn't unique.
+        Each list starts with the value to store for a new run. Both are empty unless the task is `unique`.
         """
         unique = self._fill_key(task, "unique", args, kwargs)
         if unique is not True:

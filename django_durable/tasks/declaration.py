@@ -197,8 +197,8 @@ class DurableTask(TaskFields[P, R]):
     As for a step, `backoff` can also be a function that takes (attempt, error) and returns the delay. If its
     first parameter has another name, it takes (exception, task_result), and can return None to stop retrying.
 
-    Keys are strings that can contain argument names in braces, as in "account:{account_id}". With
-    `unique=True`, the key consists of the task and all of its arguments. A duplicate returns the existing
+    Keys such as `limit_key` can contain argument names in braces, as in "account:{account_id}". With
+    `unique=True`, calls of the task with equal arguments are duplicates. A duplicate returns the existing
     result, unless `on_duplicate` is "follow", "replace" or "reject".
 
     A `schedulable` task can be given schedules while workers are running, for example in the admin.
@@ -282,11 +282,8 @@ def get_chosen_names(task: AnyTask) -> tuple[str, ...]:
 
 
 def _supply_context(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> tuple[TaskContext, ...]:
-    """Return a tuple with a new TaskContext, to prepend to the arguments of a direct `task.call()`.
-
-    Return an empty tuple if the task takes no context, if it was declared with Django's own decorator, or if
-    the caller has passed a context.
-    """
+    """Return (TaskContext,) if a direct `task.call()` needs a context that it wasn't given, otherwise ()."""
+    # A task that was declared with Django's own decorator never gets one.
     if not (task.takes_context and keeps_types(task)) or "context" in kwargs:
         return ()
     if args and isinstance(args[0], contract.TaskContext):
@@ -344,11 +341,9 @@ def get_limits(task: AnyTask, backend: BaseTaskBackend | None = None) -> Limits 
 
 
 def get_isolation_changes(task: AnyTask) -> dict[str, Any]:
-    """Return the task's `isolated` option and time and memory limits, where `using()` has overridden them.
-
-    The result, {option: JSON value}, is stored with the run. The other values are read from the worker's
-    code, so that a task that exceeded a limit can be retried after the limit was raised.
-    """
+    """Return the `isolated`, time and memory options that `using()` has overridden, as JSON values."""
+    # Only overrides are stored with the run. The other values come from the worker's code, so that a task
+    # that exceeded a limit can be retried after the limit was raised.
     declared = find_loaded(task.func.__module__, task.func.__qualname__)
     if (
         declared is task
@@ -374,7 +369,7 @@ def get_about(task: AnyTask) -> tuple[str, ...]:
 
 
 def list_row_keys(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> tuple[RowKey, ...]:
-    """Return the keys, such as "shop.order:7", of the rows that `about` links to this call of the task."""
+    """Return the keys, such as "shop.order:7", of the model instances that the task's `about=` refers to."""
     keys: tuple[RowKey, ...] = getattr(task, "row_keys", ())
     if names := get_about(task):
         bound = bind_call(task, args, kwargs)
@@ -406,13 +401,10 @@ def takes_task_result(backoff: object) -> TypeGuard[TaskBackOff]:
 
 
 def build_retry_policy(options: Mapping[str, Any]) -> RetryPolicy:
-    """Build a task's retry policy from its options.
-
-    A `backoff` function of (exception, task_result) is left out, so the caller must apply it separately.
-    """
+    """Build a task's retry policy from its options."""
     given = {name: options[name] for name in RETRIES if options.get(name) is not None}
     if takes_task_result(given.get("backoff")):
-        del given["backoff"]
+        del given["backoff"]  # The policy has no TaskResult to pass, so the caller applies this function.
     if "interval" in given and "max_interval" not in given:  # The default must not be below the first delay.
         given["max_interval"] = max(check_duration("interval", given["interval"]), LONGEST_DEFAULT_DELAY)
     return RetryPolicy(**given)
@@ -454,7 +446,7 @@ class TaskDecorator(Protocol):
 
 
 class ContextTaskDecorator(Protocol):
-    """The type of `task(takes_context=True)`. Callers don't pass the function's first argument."""
+    """The type of the decorator that `task(takes_context=True)` returns."""
 
     @overload
     def __call__(

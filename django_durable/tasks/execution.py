@@ -218,12 +218,10 @@ def _wrap(task: AnyTask) -> Callable[..., Any]:
 
 
 def _wrap_async(task: AnyTask) -> Callable[..., Any]:
-    """Return the async workflow function that makes one attempt of an async task.
-
-    It builds the TaskResult and sends `task_started` on a thread, because both may query the database.
-    """
+    """Return the async workflow function that makes one attempt of an async task."""
 
     async def body(*args: Any, **kwargs: Any) -> Any:
+        # Use a thread, because building the TaskResult and sending task_started may query the database.
         attempt = await sync_to_async(TaskAttempt.begin)(args, kwargs)
         with attempt.enter_step():
             if attempt.target is None:
@@ -245,14 +243,11 @@ async def _acall(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -
 
 
 def _normalize(task: AnyTask, value: Any) -> Any:
-    """Convert a task's return value for storage. If it can't be stored, return an UnstorableResult error.
-
-    Returning the error instead of raising it lets it reach the worker intact when the task runs in a separate
-    process.
-    """
+    """Convert a task's return value for storage. If it can't be stored, return an UnstorableResult error."""
     try:
         return normalize_result(task, value)
     except (TypeError, ValueError) as error:
+        # Returned rather than raised, so that it reaches the worker intact from a separate process.
         return UnstorableResult(str(error))
 
 
@@ -343,11 +338,7 @@ class TaskAttempt:
 
     @contextmanager
     def enter_step(self) -> Iterator[None]:
-        """Within the block, treat an `isolated` task's code as the inside of a step.
-
-        Calls that a workflow function would record for replay, such as enqueues, are then not recorded. Other
-        tasks are unaffected.
-        """
+        """If the task is `isolated`, treat the block as a step, whose inner calls aren't recorded."""
         if self.limits is None:
             yield
             return
@@ -362,7 +353,7 @@ class TaskAttempt:
 
 
 def _is_observed(signal: Signal, log_receiver: Callable[..., None]) -> bool:
-    """Return False if the signal's only receiver is Django's `log_receiver`, and INFO lines aren't logged."""
+    """Return whether sending a task signal would have any effect, such as a log line."""
     return task_logger.isEnabledFor(logging.INFO) or not compat.is_only_receiver(signal, log_receiver)
 
 

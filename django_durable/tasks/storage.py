@@ -78,15 +78,9 @@ def begin_enqueue(
     ids: list[str],
     hashes: list[str],
 ) -> Operation:
-    """Return an `Operation` that enqueues the task and produces its TaskResult.
-
-    In a workflow function, the enqueue is recorded as a step, so a replay doesn't repeat it. It isn't
-    recorded anywhere else, even in another task.
-
-    For a task with `unique`, `ids` and `hashes` are the deduplication ids and argument hashes that a
-    duplicate may have.
-    """
+    """Return an `Operation` that enqueues the task and produces its TaskResult."""
     context = current()
+    # Only a workflow function records the enqueue as a step, so that a replay doesn't repeat it.
     if context is None or find_task(context.run.name) is not None:
         return at_once(lambda: enqueue_directly(backend, task, call, options, ids, hashes))
     name = get_run_name(task)
@@ -133,11 +127,7 @@ def _build_call_headers(backend: BaseTaskBackend, task: AnyTask, call: TaskCall)
 def _identify(
     task: AnyTask, options: Options, headers: dict[str, Any], ids: list[str], hashes: list[str]
 ) -> Options:
-    """Mark the new run of a task with `unique`, so that duplicates are detected. Return the updated options.
-
-    A deduplication id from `ids` is set in the options, and an argument hash from `hashes` is added to
-    `headers`. Values that an unfinished run already has are preferred.
-    """
+    """Return `options` with a `unique` task's deduplication id, and add its argument hash to `headers`."""
     deduplication_id, call_hash = find_call_in_use(task.queue_name, ids, hashes)
     if call_hash is not None:
         headers[CALL_HEADER] = call_hash

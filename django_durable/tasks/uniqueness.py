@@ -25,11 +25,8 @@ from django_durable.tasks.declaration import bind_call, get_run_name
 
 
 def list_deduplication_ids(task: AnyTask, *call: Any) -> list[str]:
-    """Return the deduplication ids that a task call may be stored under, starting with the current one.
-
-    `call` is what makes the call unique: its args and kwargs, or the string from the `unique` option. An id
-    is the JSON of the task's name and `call`.
-    """
+    """Return the deduplication ids that a task call may be stored under, starting with the current one."""
+    # `call` is the args and kwargs, or the string from the `unique` option.
     ids, texts = _describe_call(task, call, ensure_ascii=False)
     for text in texts:
         # Hash the JSON if it is too long, or could reveal arguments that the serializer may encrypt.
@@ -64,11 +61,7 @@ def list_call_hashes(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> 
 
 
 def _describe_call(task: AnyTask, call: Sequence[Any], *, ensure_ascii: bool) -> tuple[list[str], list[str]]:
-    """Return two lists of strings that identify a task call: (HMACs, JSON texts).
-
-    Each JSON text encodes the task's name and its arguments (`call`). The HMACs identify the call without
-    revealing the arguments, and are omitted when they aren't needed.
-    """
+    """Encode a task's name and arguments for use as deduplication ids, and return (HMACs, JSON strings)."""
     name = get_run_name(task)
     try:
         text = _dump([name, *call], ensure_ascii=ensure_ascii)

@@ -127,11 +127,7 @@ def _run_trial(
     crash: CrashPoint | None = None,
     plain: Trial | None = None,
 ) -> Trial:
-    """Execute the test's runs once, check the result, and roll back. Return a Trial, or raise AssertionError.
-
-    `start` enqueues the runs, and `check` verifies what they did. `crash` is the point at which to simulate a
-    crash, if any. `plain` is the earlier trial without a crash, for comparison.
-    """
+    """Execute the test's runs once, with an optional simulated crash, then call `check` and roll back."""
     with _rolled_back():
         earlier = {(row.id, row.status) for row in _find_unsuccessful()}
         details = ""
@@ -142,6 +138,7 @@ def _run_trial(
                 _execute_to_the_end()
             rows = [row for row in _find_unsuccessful() if (row.id, row.status) not in earlier]
             trial = Trial(points.reached, Counter((row.name, row.status) for row in rows))
+            # `plain` is the earlier trial without a crash, for comparison.
             details = "".join(
                 f"\n  {line}" for line in [*_describe_repeats(trial, plain), *map(_describe_run, rows[:5])]
             )

@@ -54,9 +54,9 @@ class Clock:
 
 @contextmanager
 def freeze() -> Iterator[Clock]:
-    """Make runs suspend at every sleep or wait inside the block, even a short one that would just block.
+    """Yield a `Clock` with which a test can skip ahead, instead of waiting for runs that sleep.
 
-    Yield a `Clock`, with which the test can advance time to wake them.
+    Inside the block, every sleep or wait suspends its run, however short it is.
     """
     current = dict(getattr(django_settings, "DURABLE", {}))
     with override_settings(DURABLE={**current, "SUSPEND_AFTER": 0.0}):

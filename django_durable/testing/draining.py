@@ -196,10 +196,7 @@ class CommitCallbacks:
 
     @property
     def is_committed(self) -> bool:
-        """Whether the calling code would be outside any transaction if it ran in a real worker.
-
-        This is true if it runs on the test's thread, and only the test's own atomic blocks are open.
-        """
+        """Whether the caller is on the test's thread, with no atomic() blocks open other than the test's."""
         own = {connection.alias: depth for connection, depth, _ in self._open}
         return threading.get_ident() == self._thread and all(
             compat.get_atomic_depth(each) == own.get(each.alias, 0)
@@ -226,15 +223,11 @@ class CommitCallbacks:
                 logger.exception("The on_commit() callback %r raised an exception", callback)
 
     def _take_next(self) -> Any:
-        """Remove and return the next on_commit() callback that is ready to be called, or None.
-
-        A callback is ready once the atomic() blocks that a run opened on its connection have exited.
-        Callbacks that the test had registered beforehand are left alone.
-        """
+        """Remove and return the next on_commit() callback of a run whose atomic() has exited, or None."""
         for connection, depth, own in self._open:
             hooks = compat.get_commit_hooks(connection)
             if compat.get_atomic_depth(connection) == depth and len(hooks) > own:
-                return hooks.pop(own)
+                return hooks.pop(own)  # Leave the callbacks that the test had registered beforehand.
         return None
 
 

@@ -74,16 +74,12 @@ class Crash(Superseded):
 
 
 class CrashPoint(NamedTuple):
-    """A point in a workflow at which to simulate a crash, such as before the second call of a given step.
+    """A point in a workflow at which to simulate a crash, such as before the second call of a given step."""
 
-    `moment` is one of the keys of PLACES, such as "before". `nth` is 1 the first time that the point is
-    reached, 2 the second time, and so on.
-    """
-
-    moment: str
+    moment: str  # a key of PLACES, such as "before"
     workflow: str
     step: str
-    nth: int
+    nth: int  # 1 the first time that the point is reached, 2 the second time, and so on
 
     def __str__(self) -> str:
         place = PLACES[self.moment].format(step=self.step, workflow=self.workflow)

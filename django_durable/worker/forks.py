@@ -34,9 +34,7 @@ def expects_isolated_code(options: WorkerOptions) -> bool:
 def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
     """Start the fork server, a helper process that forks a child for each task that needs its own process.
 
-    Call this before the worker starts its threads. If the server can be forked from this process, which is
-    cheap, it starts even if no task is declared as isolated. A run may still be enqueued with a time limit
-    that requires a separate process.
+    Call this before the worker starts its threads.
     """
     server = pool.fork_server
     if server.is_started or not fork_server.is_supported():
@@ -53,6 +51,8 @@ def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
         if server.is_started:
             return
         logger.warning(NOT_LOADED, extra={"event": "fork_server_not_loaded"})  # A port may be in use.
+    # Forking is cheap, so do it even if no task is declared as isolated. A run may still be enqueued with a
+    # time limit that requires a separate process.
     fork_server.prepare_for_forks([])
     with fork_server.blocking_stop_signals():
         requests.restore()  # This stops the thread that counts signals.

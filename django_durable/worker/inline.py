@@ -208,13 +208,9 @@ class LocalExecutor(Service):
                     self._heartbeat.finish()
 
     def _requeue_strays(self, refused: list[str]) -> None:
-        """Requeue the runs that the database assigns to this process but that no thread is executing.
-
-        A database failover can leave such runs behind.
-
-        `refused` has the ids of runs to skip, because a signal receiver has rejected their change of status.
-        """
+        """Requeue the runs that are assigned to this process but aren't executing, as after a failover."""
         if (executor := self._heartbeat.executor) is not None:
+            # Also skip the runs whose change of status a signal receiver has refused.
             requeue_runs(executor, BATCH, self.using, refused=[*refused, *self._running])
 
 

@@ -78,10 +78,7 @@ class Suspects:
         return sum(map(_is_suspect, self.running())) < self._full_at
 
     def admit(self, claimed: list[Run]) -> list[Run]:
-        """Return the claimed runs that may start now, allowing only a few that keep crashing workers.
-
-        The others go back to their queues first, so that a new crash doesn't count against them.
-        """
+        """Return the claimed runs that may start now, and requeue any crash-prone runs over the limit."""
         if not any(map(_is_suspect, claimed)):
             return claimed
         sizes = [_group_size(run) for run in self.running() if _is_suspect(run)]
@@ -101,18 +98,15 @@ class Suspects:
                 surplus.append(run)
         self._full_at = count if surplus or count >= limit else 0
         if surplus:
-            self._return_to_queues(surplus)
+            self._return_to_queues(surplus)  # so that a new crash doesn't count against them
             self.flush()  # An admitted run may crash the worker before the next batch.
         return admitted
 
     def _return_to_queues(self, runs: list[Run]) -> None:
-        """Return runs to their queues because too many crash-prone runs are already executing.
-
-        If the executing ones have taken over PATIENCE seconds, also delay the returned runs, so that the
-        worker can claim the runs behind them.
-        """
+        """Return runs to their queues because too many crash-prone runs are already executing."""
         if time.monotonic() < self._patient_until:
             return self.writer.release(runs)
+        # The executing suspects are slow, so delay these runs to let the worker claim those behind them.
         later = Deferred(PATIENCE, forgiven=1, keeps_position=True)
         for run in runs:
             self.writer.end(Ending(run.fence, later), lambda was_owned: None)
@@ -128,8 +122,5 @@ def _count_attempts_left(run: Run) -> int:
 
 
 def _group_size(run: Run) -> int:
-    """Return how many crash-prone runs, including this one, a worker may execute at the same time.
-
-    The more often this run has lost its worker, the smaller the number.
-    """
+    """Return how many crash-prone runs may execute together. Each crash of this run lowers the limit."""
     return int(SHRINK ** max(0, min(ALONE_AFTER - run.crashes, _count_attempts_left(run))))

@@ -57,19 +57,16 @@ class EventLoop:
         return asyncio.run_coroutine_threadsafe(self._serve(work), self._get_loop())
 
     def await_step(self, context: WorkflowContext, attempt: Awaitable[Any]) -> Any:
-        """Execute an async step of a sync workflow on the event loop, wait for it, and return its result.
-
-        If the run is told to stop, cancel the step but still wait for it to end. Otherwise it could overlap
-        with whatever follows, such as the run's undo. While it waits, the calling thread gives up its idle
-        database connections if they are scarce, because the step may need one.
-        """
+        """Execute an async step of a sync workflow on the event loop, wait for it, and return its result."""
 
         async def await_until_lost() -> Any:
             with cancelled_when(lambda: context.broken_by):
                 return await attempt
 
+        # The step may need one of this thread's idle database connections, if they are scarce.
         lend_connections()
         answer = self.submit(await_until_lost())
+        # Wait even if the step is cancelled, or it could overlap with what follows, such as the run's undo.
         while not wait([answer], CHECK_INTERVAL).done:
             lend_connections()
         if context.broken_by is not None:

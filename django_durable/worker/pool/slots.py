@@ -154,11 +154,9 @@ class Slots:
 
     @property
     def free_slots(self) -> int:
-        """The number of sync runs that the worker can take on now.
-
-        Up to `sync_slots` finished runs may wait for their outcomes to be written without occupying a slot.
-        Each further one occupies a slot, so that claims don't outpace writes.
-        """
+        """The number of sync runs that the worker can take on now."""
+        # Up to `sync_slots` finished runs may wait for their outcomes to be written. Any beyond that occupy
+        # slots, so that claims don't outpace writes.
         return self._count_free_slots(0)
 
     @property
@@ -169,10 +167,7 @@ class Slots:
 
     @property
     def absent(self) -> int:
-        """The number of sync runs that gave up their slots to wait for a lock or a task.
-
-        A run is counted until it has a slot again.
-        """
+        """The number of sync runs that gave up their slots in order to wait, and don't have one again yet."""
         return self._threads.absent
 
     @property
@@ -196,14 +191,10 @@ class Slots:
         return [execution.run for execution in self.active.copy()]
 
     def list_long_steps(self) -> dict[str, list[tuple[object, ...]]]:
-        """Return the worker's long-running steps, which the heartbeat stores for monitoring.
-
-        The result is {run id: [(step number, step name, seconds so far), ...]}. It may have two other keys:
-        STUCK_RUNS lists the runs that were told to stop but haven't, and OBSTACLES lists what the worker and
-        its runs are waiting for, such as a database connection.
-        """
+        """Return the long-running steps for monitoring, as {run id: [(step number, name, seconds), ...]}."""
         now = time.monotonic()
         found: dict[str, list[tuple[object, ...]]] = defaultdict(list)
+        # Two special keys report the runs that won't stop, and what the worker and its runs are waiting for.
         stuck = self._list_stuck_runs(now)
         if stuck:
             found[STUCK_RUNS] = stuck
@@ -222,16 +213,12 @@ class Slots:
         return found
 
     def capacity(self, queue: str, written: int = 0) -> int:
-        """Return how many runs the worker has free slots for, if it claims them from this queue.
-
-        Whether sync slots, async slots or both are counted depends on the queue's recent runs.
-
-        `written` is the number of finished runs whose results will be committed with the claim.
-        """
+        """Return how many runs the worker has free slots for, if it claims them from this queue."""
         kinds = self._predict_kinds(queue)
         if all(kinds):
             # Claim in smaller batches, so that the event loop and the database work at the same time.
             return min(self.free_async_slots, MAX_BATCH)
+        # `written` counts the finished runs whose results will be committed with the claim.
         free = self._count_free_slots(written)
         return min(free, self.free_async_slots) if any(kinds) else free
 
@@ -239,12 +226,9 @@ class Slots:
         return all(self._predict_kinds(queue))
 
     def has_few_slots(self, enough: int) -> bool:
-        """Return whether the worker is nearly full: the share of free slots is below 1 / `enough`.
-
-        If it is executing both sync and async runs, both kinds of slots must be nearly full. Return False if
-        it is executing nothing.
-        """
+        """Return whether the worker is nearly full, with fewer than one in every `enough` slots free."""
         count = self.active.in_state
+        # Consider only the kinds of slots that are in use, sync or async.
         kinds = []
         if count["async"] or count["async ended"]:
             kinds.append(self.free_async_slots < self.async_slots // enough)
@@ -253,11 +237,8 @@ class Slots:
         return bool(kinds) and all(kinds)
 
     def start(self, runs: list[Run], ahead: int = 0) -> None:
-        """Execute the runs of a claim. Up to `ahead` sync runs may wait for a slot.
-
-        Runs that don't fit go back to their queue. That can happen if the claim was sized for async runs and
-        found sync ones, or the reverse.
-        """
+        """Start executing newly claimed runs, and requeue those that the worker has no room for."""
+        # Up to `ahead` sync runs may wait for a slot.
         free = {True: self.free_async_slots, False: max(self.free_slots, self._limit(ahead))}
         kinds = {name: is_async(name) for name in {run.name for run in runs}}
         for queue, kind in {(run.queue, kinds[run.name]) for run in runs}:
@@ -270,7 +251,7 @@ class Slots:
             if count:
                 is_accepted = self.submit(*alike[:count])
             surplus += alike[count:] if is_accepted else alike
-        if surplus:
+        if surplus:  # The claim may have been sized for async runs and found sync ones, or the reverse.
             self.writer.release(surplus)
 
     def submit(self, *runs: Run) -> bool:
@@ -330,14 +311,11 @@ class Slots:
         self.max_runs = self.active.totals["claimed"]
 
     def interrupt(self, execution: Execution) -> None:
-        """Tell one run's code to stop, and return the run to its queue once it has stopped.
-
-        A sync run is left to finish if it hasn't called a step or another durable operation, because only
-        those calls can stop it.
-        """
+        """Tell one run's code to stop, and return the run to its queue once it has stopped."""
         context = execution.context
         if context is None or execution.is_stopped:
             return
+        # Only steps and other durable calls can stop a sync run, so one that has made none is left to finish.
         if context.is_async or context.calls or context.process_calls:
             self._interrupted.add(execution)
             execution.stop()
