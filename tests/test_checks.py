@@ -217,7 +217,9 @@ def test_storing_runs_in_a_non_default_database_causes_a_warning_that_suggests_o
     assert "on_commit" in message.hint
 
 
-def test_a_listen_database_without_a_test_mirror_causes_a_warning(settings, monkeypatch):
+def test_the_listen_database_setting_causes_a_warning_if_its_alias_is_not_a_test_mirror(
+    settings, monkeypatch
+):
     direct = {**settings.DATABASES["default"], "TEST": {}}
     monkeypatch.setitem(settings.DATABASES, "direct", direct)
     settings.DURABLE = {"LISTEN_DATABASE": "direct"}

@@ -42,11 +42,11 @@ def test_get_interpreter_flags_includes_flags_from_the_command_line():
     assert "'-Wignore'" in output
 
 
-def test_walk_stack_from_get_thread_frames_includes_the_threads_current_frame():
+def test_get_thread_frames_gives_access_to_the_stack_of_the_current_thread():
     assert inspect.currentframe() in compat.walk_stack(compat.get_thread_frames()[threading.get_ident()])
 
 
-def test_get_callback_context_returns_the_asyncio_context_for_exactly_one_stack_frame():
+def test_get_callback_context_finds_the_running_tasks_context_variables_on_the_stack():
     variable = ContextVar("variable")
 
     async def main():
@@ -64,7 +64,7 @@ def test_get_coroutine_name_returns_the_name_of_the_coroutine_inside_wait_for():
         assert compat.get_coroutine_name(outer) == compat.get_coroutine_name(inner) == "work"
 
 
-def test_asyncio_tasks_created_by_as_completed_or_to_close_a_generator_are_recognized():
+def test_tasks_that_asyncio_creates_internally_are_distinguished_from_ordinary_tasks():
     seen = []
 
     def create_task(loop, work, **options):
@@ -86,7 +86,7 @@ def test_asyncio_tasks_created_by_as_completed_or_to_close_a_generator_are_recog
     assert asyncio.run(main()) == [(False, False), (True, False), (False, True)]
 
 
-def test_asyncio_wait_for_is_detected_whether_or_not_it_starts_a_task():
+def test_a_call_to_asyncio_wait_for_is_detected_on_every_python_version():
     started = []
 
     def create_task(loop, work, **options):
@@ -104,7 +104,7 @@ def test_asyncio_wait_for_is_detected_whether_or_not_it_starts_a_task():
     assert asyncio.run(main()) == (([], [True, False]) if sys.version_info < (3, 12) else (["work"], [False]))
 
 
-def test_walk_awaits_and_holds_timer_find_the_coroutines_of_a_task_that_have_a_pending_timer():
+def test_pending_sleeps_and_timeouts_are_found_in_the_await_chain_of_an_asyncio_task():
     async def limited(event):
         async with asyncio.timeout(60):
             await event.wait()
@@ -123,7 +123,7 @@ def test_walk_awaits_and_holds_timer_find_the_coroutines_of_a_task_that_have_a_p
     assert asyncio.run(main()) == [("limited", True), ("wait", False), ("sleep", True)]
 
 
-def test_walk_stack_of_query_omits_the_frames_of_execute_wrappers(other):
+def test_the_call_stack_of_a_query_omits_the_frames_of_execute_wrappers(other):
     modules = []
 
     def watch(execute, *query):
@@ -192,7 +192,7 @@ def test_ignore_max_age_keeps_a_connection_open_past_conn_max_age(other):
     assert other.connection is not None
 
 
-def test_an_execute_wrapper_is_added_once_and_outlasts_a_temporary_one(other):
+def test_add_execute_wrapper_is_idempotent_and_its_wrapper_stays_installed(other):
     seen = []
 
     def record(execute, sql, *args):
@@ -215,12 +215,12 @@ def test_clear_query_log_empties_the_connections_recorded_queries(other):
     assert not other.queries
 
 
-def test_runs_commit_hooks_is_false_inside_the_transaction_of_a_test_case(db):
+def test_commit_hooks_are_reported_as_disabled_inside_a_test_case_transaction(db):
     with transaction.atomic():
         assert not compat.runs_commit_hooks(connection)
 
 
-def test_atomic_as_test_case_allows_a_nested_durable_atomic_block(db):
+def test_the_atomic_as_test_case_helper_allows_a_nested_atomic_block_with_durable_true(db):
     with transaction.atomic(), compat.atomic_as_test_case("default"), transaction.atomic(durable=True):
         assert not compat.needs_rollback(connection)
         transaction.set_rollback(True)
@@ -273,7 +273,7 @@ def test_get_default_sync_executor_returns_the_executor_that_sync_to_async_uses_
     assert asyncio.run(get_thread_name()) == thread.name
 
 
-def test_awaiting_on_temporarily_makes_async_to_sync_use_the_given_event_loop():
+def test_the_awaiting_on_context_manager_sets_the_event_loop_that_async_to_sync_uses():
     async def get_loop():
         return asyncio.get_running_loop()
 
@@ -292,7 +292,7 @@ def test_get_pool_returns_none_for_a_connection_without_a_pool():
     assert compat.get_pool(connection) is None
 
 
-def test_a_queryset_has_an_explicit_database_only_after_using():
+def test_get_explicit_database_returns_the_alias_selected_on_a_queryset_or_none():
     assert compat.get_explicit_database(Ledger.objects.all()) is None
     assert compat.get_explicit_database(Ledger.objects.using("other")) == "other"
 
@@ -312,7 +312,7 @@ def test_a_queryset_has_an_explicit_database_only_after_using():
     ],
     ids=lambda value: "+".join(value) if isinstance(value, set) else "",
 )
-def test_inspect_query_reports_the_features_that_a_queryset_uses(queryset, features):
+def test_inspect_query_reports_which_sql_features_a_queryset_uses(queryset, features):
     assert {name for name, is_used in compat.inspect_query(queryset)._asdict().items() if is_used} == features
 
 
@@ -324,7 +324,7 @@ def test_is_only_receiver_is_true_only_for_the_sole_receiver_of_a_signal():
     assert not compat.is_only_receiver(signal, first)
 
 
-def test_imitate_parent_copies_sys_argv(monkeypatch):
+def test_the_imitate_parent_helper_restores_sys_argv_of_the_parent_process(monkeypatch):
     monkeypatch.setattr(sys, "argv", [])
     compat.imitate_parent({"sys_argv": ["manage.py"]})
     assert sys.argv == ["manage.py"]
@@ -348,7 +348,7 @@ def test_get_stream_returns_the_underlying_stdout_of_a_command():
     assert compat.get_stream(BaseCommand(stdout=stream).stdout) is stream
 
 
-def test_watch_code_includes_a_python_file_created_after_watching_began(tmp_path):
+def test_the_code_watcher_notices_a_newly_created_python_file(tmp_path):
     snapshot = compat.watch_code([str(tmp_path)])
     (path := tmp_path.resolve() / "new.py").touch()
     assert snapshot()[path] == path.stat().st_mtime

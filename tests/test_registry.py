@@ -63,7 +63,7 @@ def test_removing_a_workflow_also_removes_its_aliases(registry):
     registry.remove(fulfil)
 
 
-def test_removing_a_replaced_declaration_keeps_its_replacement(registry):
+def test_unregistering_an_old_declaration_keeps_a_newer_one_with_the_same_name(registry):
     former, successor = Declared("fulfil", ("old",)), Declared("fulfil")
     registry.add(former)
     registry.add(successor)

@@ -136,7 +136,7 @@ def test_the_health_view_lists_problems_only_for_a_request_with_the_token(load):
     assert (view(request).status_code, json.loads(view(request).content)) == (200, {"healthy": True})
 
 
-def test_the_health_checks_max_age_accepts_seconds_and_rejects_a_string(load):
+def test_the_max_age_option_of_the_health_check_accepts_seconds_but_not_a_string(load):
     ExecutorFactory()
     load.enqueue(0)
     request = RequestFactory().get("/")
@@ -234,7 +234,9 @@ def test_health_and_metrics_do_not_redirect_to_the_login_page(monitored, client,
 
 
 @pytest.mark.django_db(transaction=True)
-def test_health_reports_an_outage_even_to_a_user_with_a_session(monitored, admin_client, monkeypatch):
+def test_the_health_view_returns_503_during_a_database_outage_even_for_a_logged_in_user(
+    monitored, admin_client, monkeypatch
+):
     connection.close()
     with monkeypatch.context() as patch:
         patch.setitem(connection.settings_dict, "NAME", "no_such_database")

@@ -83,7 +83,7 @@ def test_a_run_suspends_if_a_concurrent_wake_up_is_rolled_back(race, two, kind):
 
 
 @pytest.mark.parametrize("kind", WAITS)
-def test_a_wake_up_during_a_suspend_waits_for_the_commit_and_wakes_the_run(race, two, kind):
+def test_a_wake_up_waits_for_a_concurrent_suspension_to_commit_and_then_wakes_the_run(race, two, kind):
     waiter, other = two
     with race.holding(suspend, waiter, WAITS[kind]):
         coming = race.blocked(comes, kind, other)
@@ -92,7 +92,7 @@ def test_a_wake_up_during_a_suspend_waits_for_the_commit_and_wakes_the_run(race,
 
 
 @pytest.mark.parametrize("kind", WAITS)
-def test_a_wake_up_during_a_rolled_back_suspend_is_seen_by_the_next_suspend(race, two, kind):
+def test_a_wake_up_is_not_lost_if_a_concurrent_suspension_rolls_back(race, two, kind):
     waiter, other = two
     with race.holding(suspend, waiter, WAITS[kind], commits=False):
         coming = race.blocked(comes, kind, other)
@@ -116,7 +116,7 @@ def test_a_cancel_from_outside_wakes_the_run_that_waits_for_the_cancelled_run(ra
     assert is_woken()
 
 
-def test_cancelling_a_run_wakes_a_waiter_that_is_just_suspending(race, two):
+def test_cancelling_an_awaited_run_wakes_a_waiter_that_is_being_suspended_concurrently(race, two):
     waiter, _ = two
     with race.holding(suspend, waiter, WAITS["run"]):
         cancelling = race.blocked(cancel, "other")

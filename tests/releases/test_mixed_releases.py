@@ -166,7 +166,7 @@ def test_the_previous_release_finishes_celery_retries_chains_and_chords_from_the
         check_finished(play("finish", old))
 
 
-def test_a_worker_without_an_executor_row_leaves_runs_that_need_the_current_format_queued():
+def test_an_unregistered_worker_does_not_claim_runs_that_require_the_latest_data_format():
     woken = waits.enqueue()
     drain()
     send(woken, None)
@@ -237,7 +237,7 @@ def test_either_release_runs_the_undo_and_failure_handler_of_a_run_that_the_othe
     assert run.follow_ups()[1].result() == undoer
 
 
-def test_the_previous_release_cancels_a_run_and_cannot_continue_it_once_it_is_undone(tmp_path):
+def test_the_previous_release_can_cancel_a_run_with_undos_but_cannot_then_resume_it(tmp_path):
     run = buy.using(id="order").enqueue()
     drain()
     program = """

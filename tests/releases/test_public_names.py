@@ -36,7 +36,7 @@ def test_every_released_public_name_exists_and_accepts_its_original_arguments(re
     assert [path for path in installed if path not in now or not takes(now[path], released[path])] == []
 
 
-def test_the_compatibility_programs_use_every_released_name_and_option(released):
+def test_the_backward_compatibility_tests_use_every_released_name_and_option(released):
     used = set()
     program = "\n".join(path.read_text() for path in HERE.glob("test_program*.py"))
     for node in ast.walk(ast.parse(program.replace("from __future__ import annotations", ""))):

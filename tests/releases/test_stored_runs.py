@@ -111,7 +111,7 @@ def test_stored_queues_and_limits_are_still_enforced():
     ]
 
 
-def test_a_worker_continues_with_the_runs_and_repeats_no_recorded_step():
+def test_a_worker_finishes_the_runs_of_an_earlier_release_without_repeating_steps():
     called.clear()
     for id in ("message", "child"):
         send(id, "go on", "go")
@@ -291,7 +291,7 @@ def test_a_stored_async_run_and_a_stored_snoozed_step_finish_after_the_upgrade(e
 
 
 @since_0_3
-def test_stored_tasks_keep_their_retries_queued_duplicates_and_failure_handlers(effects):
+def test_tasks_keep_their_retries_and_failure_handlers_and_queued_duplicates_after_an_upgrade(effects):
     rows = control.list_workflows(name=features.export.module_path, newest_first=False)
     retrying, waiting, follower = (features.export.get_result(row.id) for row in rows)
     retrieve(waiting.id).cancel()
@@ -330,7 +330,7 @@ def test_deleting_a_row_cancels_and_undoes_its_stored_runs(effects):
 
 
 @since_0_4
-def test_a_stored_encrypted_step_awaiting_retry_is_undone_once(effects, settings):
+def test_an_encrypted_step_that_is_retried_after_an_upgrade_is_undone_only_once(effects, settings):
     settings.DURABLE = stored_encrypted.DURABLE
     shift(HOUR)
     drain(stored_encrypted.QUEUE)

@@ -79,7 +79,7 @@ def test_control_functions_accept_the_runs_linked_to_a_model_instance(fulfil, or
 @pytest.mark.parametrize(
     "delete", [lambda runs: runs.delete(), lambda runs: async_to_sync(runs.all().adelete)()]
 )
-def test_deleting_the_runs_of_a_row_spares_unfinished_ones(fulfil, order, delete):
+def test_calling_delete_on_an_instances_runs_deletes_only_the_finished_ones(fulfil, order, delete):
     waiting, cancelled = fulfil.enqueue(order), fulfil.enqueue(order)
     cancelled.cancel()
     assert delete(order.runs) == (1, {"durable.WorkflowStatus": 1})
@@ -137,7 +137,9 @@ def test_enqueue_many_links_each_run_to_its_own_instance(fulfil, order, customer
     assert (order.runs.count(), other.runs.count(), customer.runs.count()) == (2, 2, 4)
 
 
-def test_children_undos_handlers_and_forks_inherit_linked_instances(order, drain, settings):
+def test_linked_instances_are_inherited_by_child_runs_forks_undos_and_failure_handlers(
+    order, drain, settings
+):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 
     @step
@@ -355,9 +357,7 @@ def test_a_bulk_delete_cancels_the_runs_linked_to_all_its_rows_in_one_statement(
     assert not WorkflowStatus.objects.active().exists()
 
 
-def test_runs_of_a_row_whose_delete_failed_are_not_cancelled_when_another_row_is_deleted(
-    fulfil, order, customer
-):
+def test_a_failed_delete_does_not_cause_the_next_delete_to_cancel_the_wrong_runs(fulfil, order, customer):
     def refuse(**kwargs):
         raise PermissionError
 
@@ -479,9 +479,7 @@ def test_deleting_a_row_does_not_cancel_the_runs_of_a_row_with_the_same_pk_in_an
     assert (order.runs.get().status, other.status) == (Status.CANCELLED, Status.WAITING)
 
 
-def test_a_run_that_deletes_its_linked_instance_spares_its_ancestors_and_their_descendants(
-    fulfil, order, drain
-):
+def test_a_run_that_deletes_its_linked_instance_cancels_no_run_in_its_own_tree(fulfil, order, drain):
     @step(atomic=True)
     def remove():
         Order.objects.all().delete()
@@ -529,7 +527,7 @@ def test_delete_with_keep_parents_cancels_only_the_runs_linked_to_the_child_mode
 
 
 @isolate_apps("tests.testapp")
-def test_a_child_model_with_its_own_primary_key_shares_runs_with_its_parent_row(fulfil):
+def test_parent_and_child_models_list_the_same_runs_even_if_their_primary_keys_differ(fulfil):
     parent = create_table("Parent")
 
     class Child(parent):

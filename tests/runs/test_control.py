@@ -385,7 +385,7 @@ def test_a_control_function_inside_a_workflow_is_recorded_and_done_once(drain, v
     assert StepOutput.objects.get(workflow_id=run.id, step=1).name == f"durable.{verb}"
 
 
-def test_a_refused_control_function_inside_a_workflow_is_a_recorded_error(drain):
+def test_a_workflow_can_catch_the_error_from_cancelling_an_unknown_run(drain):
     @workflow(name="operates")
     def operates():
         try:

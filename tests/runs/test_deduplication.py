@@ -256,7 +256,7 @@ def test_runs_with_the_same_deduplication_id_cannot_move_to_the_same_queue():
     assert control.resume(runs[0], queue=target) == [runs[0]]
 
 
-def test_enqueue_retries_its_insert_each_time_the_conflicting_run_ends_before_it_can_be_read(monkeypatch):
+def test_enqueue_retries_whenever_the_conflicting_duplicate_has_ended_in_the_meantime(monkeypatch):
     def replace_holder(*args, **kwargs):
         control.cancel(holders[-1])
         found = find_existing(*args, **kwargs)

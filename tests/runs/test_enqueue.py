@@ -75,7 +75,7 @@ def test_decorator_options_apply_unless_the_call_overrides_them():
     assert (other.queue, other.priority, other.limit_key) == ("slow", -3, "stripe")
 
 
-def test_using_does_not_modify_the_original_workflow():
+def test_the_using_method_does_not_modify_the_original_workflow():
     echo.using(priority=5).using(queue="mail")
     assert (echo.enqueue().record.priority, echo.enqueue().record.queue) == (0, "default")
 
@@ -195,7 +195,7 @@ def test_generated_ids_are_unique_and_ascending():
     assert len(set(ids)) == 100
 
 
-def test_workflow_enqueued_sends_the_new_run_ids_and_a_receiver_error_does_not_fail_the_enqueue(caplog):
+def test_the_workflow_enqueued_signal_carries_the_run_ids_and_tolerates_receiver_errors(caplog):
     told = []
 
     def listen(ids, name, queue, **_):
@@ -210,7 +210,7 @@ def test_workflow_enqueued_sends_the_new_run_ids_and_a_receiver_error_does_not_f
     assert told == [([run.id], "testapp.echo", "default")]
 
 
-def test_workflow_call_runs_the_function_without_creating_a_run():
+def test_the_call_method_executes_a_workflow_function_without_creating_a_run():
     assert echo.call(1) == 1
     assert not WorkflowStatus.objects.exists()
 

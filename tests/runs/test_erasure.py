@@ -156,7 +156,7 @@ def test_erasure_neither_cancels_nor_undoes_a_run_that_is_also_linked_to_another
     assert not exists(own)
 
 
-def test_erasure_waits_for_a_run_linked_to_two_people_that_uses_the_erased_persons_order(ada, bob, bill):
+def test_erasing_a_customer_waits_for_a_shared_run_that_needs_one_of_their_related_rows(ada, bob, bill):
     shared = bill.using(about=[ada, bob]).enqueue(Order.objects.create(customer=ada), waits=True)
     erasure = erase(ada)
     assert not read_report(erasure)["row_deleted"]
@@ -178,7 +178,7 @@ def test_erasure_waits_until_a_failed_undo_is_retried_successfully(ada, buy, ref
     assert len(refunds) == 2
 
 
-def test_an_undo_can_still_load_the_person_being_erased(ada, buy, refunds):
+def test_an_undo_can_load_its_model_argument_while_that_row_is_being_erased(ada, buy, refunds):
     name = str(ada)
     buy.using(about=ada).enqueue(ada)
     drain()
@@ -243,7 +243,7 @@ def test_erasure_keeps_a_child_until_its_failed_parent_is_deleted(ada, bill):
     assert finish(erasure) == {"erased": 1, "kept": {}, "row_deleted": True}
 
 
-def test_erasure_keeps_a_run_that_is_also_linked_to_another_persons_order(ada, bob, buy, refunds):
+def test_erasing_a_customer_keeps_a_run_that_is_also_linked_to_another_customers_data(ada, bob, buy, refunds):
     @workflow(about="customer")
     def refer(customer, own, gift):
         buy.using(about=own).enqueue("Ada's")
@@ -256,9 +256,7 @@ def test_erasure_keeps_a_run_that_is_also_linked_to_another_persons_order(ada, b
 
 
 @pytest.mark.parametrize("holds_order", [False, True])
-def test_erasure_waits_for_another_persons_run_that_has_the_person_or_their_order_as_an_argument(
-    ada, bob, holds_order
-):
+def test_erasing_a_customer_waits_for_another_customers_run_that_uses_their_data(ada, bob, holds_order):
     @workflow(about="sender")
     def transfer(sender, target):
         recv("go")
@@ -273,7 +271,7 @@ def test_erasure_waits_for_another_persons_run_that_has_the_person_or_their_orde
     assert run.status == Status.SUCCESS
 
 
-def test_an_undo_can_still_load_the_order_of_the_person_being_erased(ada, buy, refunds):
+def test_an_undo_can_load_a_related_row_of_a_customer_who_is_being_erased(ada, buy, refunds):
     order = Order.objects.create(customer=ada)
     buy.using(about=order).enqueue(order)
     drain()
@@ -291,7 +289,7 @@ def test_erasure_keeps_a_run_until_another_run_that_awaits_its_event_has_read_it
     assert waiter.result(timeout=0) is True
 
 
-def test_a_run_with_the_person_as_an_argument_can_wait_for_the_erasure_it_started(ada):
+def test_a_workflow_can_erase_its_own_model_argument_and_wait_for_the_erasure(ada):
     forget = step(name="forget", atomic=True)(lambda customer: erase(customer).id)
     run = workflow(name="close")(lambda customer: retrieve(forget(customer)).result()).enqueue(ada)
     assert finish(run)["row_deleted"]
@@ -321,7 +319,7 @@ def test_erasure_keeps_a_run_while_an_unfinished_run_has_its_id_as_an_argument(a
     assert other.result(timeout=0) is True
 
 
-def test_erasure_keeps_the_persons_row_until_a_run_also_linked_to_another_person_finishes(ada, bob):
+def test_erasing_a_customer_waits_for_a_run_shared_with_another_customer_to_finish(ada, bob):
     @workflow
     def transfer(target_id):
         recv("go")
@@ -356,7 +354,7 @@ def test_erasure_keeps_a_row_that_a_step_returned_until_the_undo_of_that_step_ha
     assert refunds == [pk]
 
 
-def test_erasure_keeps_the_persons_row_until_a_run_also_linked_to_another_person_is_undone(ada, bob, refunds):
+def test_erasing_a_customer_waits_for_a_run_shared_with_another_customer_to_be_undone(ada, bob, refunds):
     @step
     def take_back(target_id):
         refunds.append(Customer.objects.get(pk=target_id).pk)
@@ -373,7 +371,7 @@ def test_erasure_keeps_the_persons_row_until_a_run_also_linked_to_another_person
     assert refunds == [pk]
 
 
-def test_erasure_is_not_blocked_by_its_caller_having_the_erased_run_ids_as_arguments(ada, buy):
+def test_a_workflow_can_erase_runs_whose_ids_are_its_own_arguments(ada, buy):
     forget = step(name="forget", atomic=True)(lambda ids: erase(ada, runs=ids).id)
     own = buy.enqueue("card")
     drain()
@@ -381,7 +379,7 @@ def test_erasure_is_not_blocked_by_its_caller_having_the_erased_run_ids_as_argum
     assert finish(run) == {"erased": 2, "kept": {}, "row_deleted": True}
 
 
-def test_erasure_keeps_a_row_until_another_persons_run_finishes_its_failure_handler(ada, bob):
+def test_erasing_a_customer_waits_for_a_failure_handler_that_needs_the_customers_row(ada, bob):
     name, seen = str(ada), []
     handler = workflow(name="apologize")(lambda run: seen.append(str(run.arguments()["target"])))
     transfer = workflow(name="transfer", on_failure=handler)(lambda target: recv("go"))
@@ -392,7 +390,7 @@ def test_erasure_keeps_a_row_until_another_persons_run_finishes_its_failure_hand
     assert seen == [name]
 
 
-def test_an_undo_can_still_load_the_person_being_erased_by_id(ada, refunds):
+def test_an_undo_can_look_up_a_customer_by_pk_while_the_customer_is_being_erased(ada, refunds):
     @step
     def refund(customer_id):
         refunds.append(Customer.objects.get(pk=customer_id))

@@ -109,7 +109,7 @@ def test_erasure_cancels_the_runs_of_rows_deleted_by_cascade(member, buy):
     assert run.status == Status.CANCELLED
 
 
-def test_erasure_keeps_a_run_also_linked_to_another_persons_dependent_row(member, buy):
+def test_erasing_a_member_keeps_a_run_that_is_also_linked_to_another_members_data(member, buy):
     other = type(member).objects.create()
     run = buy.using(about=[other, member.booking.seat]).enqueue("drink")
     erasure = erase(other)
@@ -135,7 +135,7 @@ def test_erasure_calls_a_soft_deleting_models_delete_once_and_reports_the_row_as
     assert about_seat.status == Status.WAITING
 
 
-def test_erase_given_a_label_and_pk_string_does_not_report_the_row_as_deleted(member):
+def test_erase_reports_no_deleted_row_if_given_a_string_instead_of_an_instance(member):
     erasure = erase(f"testapp.member:{member.pk}")
     drain()
     assert erasure.result(timeout=0) == {"erased": 0, "kept": {}, "row_deleted": False}

@@ -168,7 +168,7 @@ def test_a_unique_task_is_deduplicated_against_a_call_enqueued_before_a_deploy(
     assert job.enqueue("Grace").id != first.id
 
 
-def test_a_task_still_waits_for_its_running_duplicate_after_a_deploy(deploy, declare):
+def test_on_duplicate_follow_waits_for_a_duplicate_task_that_started_before_a_deploy(deploy, declare):
     job = declare(lambda entry: recv(), unique=True, on_duplicate="follow")
     job.enqueue(Ledger.objects.get())
     drain()
@@ -199,7 +199,7 @@ def test_deduplication_ids_under_encryption_depend_on_the_secret_key_and_hide_th
 
 
 @pytest.mark.parametrize("deploy", [add_serializer], indirect=True)
-def test_a_fork_under_encryption_drops_the_old_argument_hashes_and_repeats_no_enqueue(deploy, declare):
+def test_a_fork_made_after_enabling_encryption_drops_old_hashes_and_repeats_no_enqueue(deploy, declare):
     child = workflow(name="child")(lambda pin: None)
 
     def send_twice(pin):
@@ -220,7 +220,7 @@ def test_a_fork_under_encryption_drops_the_old_argument_hashes_and_repeats_no_en
 
 
 @pytest.mark.parametrize("deploy", [add_serializer], indirect=True)
-def test_importing_a_run_under_encryption_rehashes_its_undo_and_the_undo_still_runs_once(deploy, tmp_path):
+def test_a_run_imported_after_enabling_encryption_is_undone_only_once(deploy, tmp_path):
     refunds = []
 
     @step
@@ -248,7 +248,7 @@ def test_importing_a_run_under_encryption_rehashes_its_undo_and_the_undo_still_r
     assert refunds == [5]
 
 
-def test_a_retried_task_can_enqueue_a_new_job_after_reading_an_event_of_the_old_one(declare):
+def test_calling_get_event_on_a_job_does_not_stop_a_retried_task_from_enqueueing_a_new_one(declare):
     seen, numbers = [], [2, 1]
     child = workflow(name="child")(lambda number: seen.append(number))
 

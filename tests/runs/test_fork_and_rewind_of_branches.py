@@ -127,7 +127,7 @@ def test_a_fork_or_rewind_from_step_1_keeps_no_steps(run, drain):
     assert Message.objects.filter(workflow_id=run.id, consumed_step=None).count() == 3
 
 
-def test_fork_and_rewind_restore_an_event_value_set_after_an_async_branch(drain):
+def test_fork_and_rewind_keep_the_latest_event_value_if_an_asyncio_task_set_an_earlier_one(drain):
     @workflow(name="cuts.events")
     async def body():
         async def branch():

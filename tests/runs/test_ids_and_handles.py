@@ -147,7 +147,7 @@ def test_a_limit_or_offset_beyond_64_bits_is_refused(count):
         control.list_workflows(**{count: 2**70})
 
 
-def test_counts_accepts_a_single_column_name_and_rejects_an_empty_list():
+def test_runs_can_be_counted_by_a_single_column_but_not_by_an_empty_list_of_columns():
     WorkflowFactory.create(status=Status.SUCCESS)
     assert control.counts(by="status") == control.counts(by=["status"]) == {Status.SUCCESS: 1}
     with pytest.raises(InvalidOption, match="what to count by"):
@@ -227,7 +227,7 @@ def test_set_attributes_enforces_the_maximum_payload_size(settings):
 
 
 @pytest.mark.parametrize("find", [control.list_workflows, control.counts])
-def test_filters_must_be_either_keywords_or_one_filters_object(find):
+def test_filters_can_be_given_as_keyword_arguments_or_as_an_object_but_not_both(find):
     with pytest.raises(InvalidOption, match=r"Filters.*'default'"):
         find("default")
     with pytest.raises(InvalidOption, match=r"not both"):

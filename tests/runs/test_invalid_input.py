@@ -170,7 +170,7 @@ def test_attributes_containing_the_literal_text_of_a_nul_escape_are_stored_uncha
 
 
 @pytest.mark.parametrize(("one", "other"), [("delay", "run_at"), ("expires_in", "expires_at")])
-def test_delay_with_run_at_and_expires_in_with_expires_at_are_rejected(one, other):
+def test_relative_and_absolute_forms_of_a_time_option_are_mutually_exclusive(one, other):
     instant = datetime(2100, 1, 1, tzinfo=UTC)
     refused(InvalidOption, lambda: echo.using(**{one: 5, other: instant}).enqueue(), one, other)
 

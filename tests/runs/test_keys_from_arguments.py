@@ -61,7 +61,7 @@ def test_a_key_passed_to_using_is_not_treated_as_a_template(bill):
     ("key", "warns"),
     [("customer:{account_id}", True), ("account:{account_id}", False), ('{"id": 7}', False), ("a{", False)],
 )
-def test_using_warns_about_a_template_that_will_not_be_filled(bill, caplog, key, warns):
+def test_the_using_method_warns_if_a_limit_key_looks_like_a_template(bill, caplog, key, warns):
     bill.using(limit_key=key)
     assert any(key in message for message in caplog.messages) == warns
 

@@ -83,7 +83,7 @@ def test_every_way_to_enqueue_stores_the_same_options(drain, door, inside):
     assert stored(run) == {**OPTIONS, "timeout": timedelta(minutes=1)}
 
 
-def test_options_of_the_decorator_are_stored_and_using_can_clear_them(drain):
+def test_decorator_options_are_stored_on_the_run_unless_overridden_with_none(drain):
     said: Any = {
         name: OPTIONS[name] for name in ("queue", "priority", "limit_key", "timeout", "max_attempts")
     }

@@ -79,7 +79,7 @@ def spoil_undo(store, how):
 
 
 @pytest.mark.parametrize("how", ["queued", "failed", "cancelled"])
-def test_fork_and_run_again_are_refused_until_the_undo_succeeds(store, admin_client, how):
+def test_a_run_cannot_be_forked_or_rerun_until_its_undo_succeeds(store, admin_client, how):
     run = spoil_undo(store, how)
     prune()
     with pytest.raises(TransitionRefused, match="undo"):
@@ -97,14 +97,14 @@ def test_fork_and_run_again_are_refused_until_the_undo_succeeds(store, admin_cli
     assert WorkflowStatus.objects.filter(name=store.buy.name).count() == 3
 
 
-def test_deleting_a_failed_undo_allows_a_fork(store):
+def test_a_run_can_be_forked_once_its_failed_undo_is_deleted(store):
     run = spoil_undo(store, "failed")
     run.follow_ups()[0].delete()
     assert run.fork().status == Status.ENQUEUED
 
 
 @pytest.mark.parametrize("verb", ["fork", "rewind"])
-def test_fork_and_rewind_refuse_to_repeat_a_descendant_until_its_failed_undo_succeeds(store, verb):
+def test_fork_and_rewind_are_refused_if_they_would_repeat_a_grandchild_whose_undo_failed(store, verb):
     middle = workflow(name="middle")(lambda: store.buy(7))
     run = workflow(name="top")(lambda: middle()).enqueue()
     with fail_step(store.refund, OSError):
@@ -141,7 +141,7 @@ def test_run_again_in_the_admin_uses_the_tenant_language_and_time_zone_of_the_or
 
 
 @pytest.mark.parametrize("name", ["retry", "resume", "rewind", "fork", "cancel"])
-def test_the_admin_confirmation_and_a_dry_run_count_as_many_runs_as_the_command_changes(
+def test_the_admin_confirmation_and_dry_run_correctly_predict_how_many_runs_will_change(
     store, admin_client, name
 ):
     spoil_undo(store, "failed")
@@ -157,7 +157,7 @@ def test_the_admin_confirmation_and_a_dry_run_count_as_many_runs_as_the_command_
     assert re.match(rf"{promised} \w+\n", command(*arguments))
 
 
-def test_the_admin_reconfirms_a_bulk_fork_if_the_chosen_step_changes_the_number_of_runs(store, admin_client):
+def test_a_bulk_fork_must_be_confirmed_again_if_the_chosen_step_excludes_some_runs(store, admin_client):
     def confirm(question):
         form = dict(re.findall(r'name="(counted-from_step)" value="(\d+)"', question.text))
         return admin_client.post(question.context["address"], {**form, "from_step": 9})

@@ -278,7 +278,7 @@ def test_a_retry_repeats_all_failed_children_and_keeps_the_successful_ones(again
     assert shop.calls["fire"] == 4
 
 
-def test_a_parents_retry_delays_its_failed_child_by_the_parents_backoff(drain, shop, child):
+def test_a_failed_child_is_retried_only_after_its_parents_retry_delay(drain, shop, child):
     @workflow(max_attempts=2, backoff=lambda attempt, error: 60)
     def parent():
         return child()
@@ -383,7 +383,7 @@ def again_from(run, shop):
     testing.drain()
 
 
-def test_if_a_runs_error_names_no_step_a_retry_discards_only_failed_steps_after_the_last_success(db, shop):
+def test_a_retry_discards_only_trailing_failed_steps_if_the_cause_of_failure_is_unknown(db, shop):
     charge = shop("charge")
 
     @workflow(name="again.old")

@@ -71,7 +71,7 @@ def test_ids_from_different_threads_have_distinct_timestamps(monkeypatch):
 
 
 @pytest.mark.parametrize("count", [0, 1, 100, 2345])
-def test_ids_generated_in_bulk_are_valid_and_ordered_with_single_ids(count):
+def test_ids_are_valid_and_ascending_whether_generated_in_bulk_or_one_at_a_time(count):
     made = [uuid7(), *uuid7s(count), uuid7()]
     assert (len(made), made) == (count + 2, sorted(set(made)))
     assert {(each.version, each.variant) for each in map(uuid.UUID, made)} == {(7, uuid.RFC_4122)}

@@ -54,7 +54,7 @@ def test_a_bulk_control_function_changes_and_returns_only_the_runs_whose_status_
 
 
 @pytest.mark.parametrize("verb", VERBS)
-def test_control_functions_ignore_empty_or_unknown_id_lists_but_raise_for_one_unknown_id(verb):
+def test_control_functions_raise_for_an_unknown_id_only_if_it_is_the_only_id_given(verb):
     assert getattr(control, verb)([]) == []
     assert getattr(control, verb)(["nobody", "no one"]) == []
     with pytest.raises(WorkflowNotFound):
@@ -115,7 +115,7 @@ def test_runs_resumed_together_are_queued_in_the_given_order():
     assert list(WorkflowStatus.objects.order_by("line").values_list("id", flat=True)) == named
 
 
-def test_the_transition_table_can_reach_every_status_and_leave_every_active_status():
+def test_every_status_is_reachable_and_every_active_status_has_an_outgoing_transition():
     """Every status but the first is reached by a verb, and every active one is left by one."""
     reached = {target for _, target in TRANSITIONS.values()}
     left = set().union(*(origins for origins, _ in TRANSITIONS.values()))

@@ -200,7 +200,7 @@ def test_a_delayed_ordered_run_blocks_later_runs_and_is_reported_as_the_cause():
     assert drain() == 2
 
 
-def test_the_admin_links_an_ordered_run_to_its_blocker_and_run_again_queues_behind_both(admin_client):
+def test_the_admin_shows_what_blocks_an_ordered_run_and_makes_a_rerun_wait_its_turn(admin_client):
     first, second = ordered.enqueue(), ordered.enqueue()
     claim_only(first)
     address = "/admin/durable/workflowstatus/"
@@ -213,7 +213,7 @@ def test_the_admin_links_an_ordered_run_to_its_blocker_and_run_again_queues_behi
     assert Turn.objects.filter(state="waiting").count() == 2
 
 
-def test_a_run_awaiting_its_turn_is_cancelled_by_expiry_or_deadline_but_not_by_timeout(apply):
+def test_a_blocked_ordered_run_can_expire_or_miss_its_deadline_but_does_not_time_out(apply):
     first = apply.enqueue(1, "waits")
     expires = apply.using(expires_in=10).enqueue(1, "a")
     late = apply.using(deadline=first.record.created_at + timedelta(seconds=10)).enqueue(1, "b")
@@ -240,7 +240,7 @@ def test_assert_survives_reports_a_blocked_ordered_run_as_unfinished(apply):
         assert_survives(lambda: [apply.enqueue(1, "waits"), apply.enqueue(1, "held")], check=lambda: True)
 
 
-def test_the_health_check_reports_an_ordered_run_that_no_worker_unblocks(execute):
+def test_the_health_check_reports_an_ordered_run_as_overdue_only_after_its_turn_has_come(execute):
     def find_overdue(age):
         execute("UPDATE durable_workflow_status SET updated_at = updated_at - %s", timedelta(hours=age))
         return [each.split("'")[1] for each in health.problems(timedelta(minutes=5)) if "been due" in each]
@@ -254,7 +254,7 @@ def test_the_health_check_reports_an_ordered_run_that_no_worker_unblocks(execute
     assert find_overdue(1) == [second.id]
 
 
-def test_reusing_a_deleted_ordered_runs_id_under_another_limit_key_blocks_neither_key():
+def test_the_id_of_a_deleted_ordered_run_can_be_reused_with_a_different_limit_key():
     first, second = ordered.using(id="same").enqueue(), ordered.enqueue()
     end(claim_only(first), "complete")
     control.delete(first)
@@ -262,7 +262,7 @@ def test_reusing_a_deleted_ordered_runs_id_under_another_limit_key_blocks_neithe
     assert {run.id for run in claim()} == {"same", second.id}
 
 
-def test_a_run_ordered_after_a_cancelled_run_in_sql_starts_once_the_cancelled_code_stops(execute):
+def test_sql_function_durable_turn_after_blocks_a_run_until_its_cancelled_predecessor_stops(execute):
     ordered.using(id="first").enqueue()
     ordered.using(id="second").enqueue()
     echo.using(id="plain").enqueue()
@@ -332,7 +332,7 @@ def test_on_duplicate_follow_does_not_extend_the_delay_of_the_waiting_run():
     assert drain() == 1
 
 
-def test_a_run_can_be_retried_or_recovered_while_a_duplicate_waits_to_follow_it():
+def test_a_run_can_be_retried_or_recovered_while_a_duplicate_is_queued_behind_it():
     first = follow.enqueue(1)
     running = claim_only(first)
     second = follow.enqueue(2)
@@ -376,7 +376,7 @@ def test_on_duplicate_follow_raises_if_the_waiting_run_belongs_to_another_workfl
     assert get_arguments(first) == [1]
 
 
-def test_replaying_or_cancelling_a_workflow_does_not_affect_a_deduplicated_run_that_it_enqueued():
+def test_a_run_enqueued_with_on_duplicate_follow_is_unaffected_by_its_callers_replay_or_cancel():
     @workflow(name="test.caller")
     def caller():
         follow.using(delay=600).enqueue("body")
@@ -552,7 +552,7 @@ def test_an_async_step_cannot_wait_for_a_run_ordered_behind_its_own_run():
         run.result(timeout=0)
 
 
-def test_the_error_for_awaiting_a_later_ordered_run_is_replayed_and_does_not_affect_other_waits():
+def test_a_workflow_can_handle_the_error_from_awaiting_a_run_that_is_queued_behind_it():
     @workflow(name="test.catches", limit_key="k", ordered=True)
     def parent():
         behind, other = ordered.enqueue(), ordered.using(limit_key="other").enqueue()

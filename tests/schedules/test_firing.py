@@ -133,7 +133,7 @@ def test_updating_a_schedules_args_keeps_its_kwargs_and_vice_versa(drain):
         ({"cron": "0 25 * * *"}, "Bad hour"),
     ],
 )
-def test_set_refuses_an_invalid_schedule_with_the_reason(report, given, why):
+def test_setting_an_invalid_schedule_raises_an_error_that_gives_the_reason(report, given, why):
     with pytest.raises(DurableError, match=why):
         schedules.set("nightly", report, **given)
 
@@ -260,7 +260,7 @@ def test_a_deduplication_id_keeps_runs_of_a_slow_schedule_from_piling_up(report)
     assert len(ids()) == 1
 
 
-def test_run_now_names_the_unfinished_run_that_has_its_deduplication_id(report):
+def test_running_a_schedule_manually_raises_with_the_id_of_an_unfinished_duplicate(report):
     schedules.set("nightly", report.using(deduplication_id="nightly"), cron=HOURLY)
     first = schedules.run_now("nightly")
     with pytest.raises(Deduplicated, match=re.escape(first.id)):

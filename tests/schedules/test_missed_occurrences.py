@@ -85,7 +85,7 @@ def test_a_schedule_stays_paused_after_migrate_runs_from_code_that_does_not_decl
     assert paused() == {"shop.report": True}
 
 
-def test_a_renamed_workflows_schedule_inherits_the_paused_state_of_its_most_recent_name():
+def test_a_schedule_stays_paused_or_resumed_each_time_its_workflow_is_renamed():
     def deploy(name, *aliases):
         declared.clear()
         schedule(every=DAY * (1 + len(aliases)))(workflow(name=name, aliases=aliases)(remind))
@@ -102,7 +102,7 @@ def test_a_renamed_workflows_schedule_inherits_the_paused_state_of_its_most_rece
     assert paused() == {"first": True, "third": False}
 
 
-def test_a_renamed_schedule_stays_paused_without_pausing_others_of_its_workflow(report):
+def test_renaming_a_paused_schedule_keeps_it_paused_and_does_not_pause_other_schedules(report):
     schedule(name="old", every=DAY, args=["ops"])(report)
     schedules.pause("old")
     declared.clear()

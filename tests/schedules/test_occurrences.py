@@ -73,7 +73,7 @@ def test_a_cron_that_covers_every_hour_keeps_even_intervals_across_dst_changes()
 
 @pytest.mark.parametrize("zone", ["America/Santiago", "America/Havana", "Europe/Berlin"])
 @pytest.mark.parametrize(("step", "hours"), [("*/24", "0"), ("*/2", "0-22/2")])
-def test_a_cron_hour_wildcard_with_a_step_fires_at_the_same_times_as_the_explicit_hours(zone, step, hours):
+def test_cron_step_syntax_for_hours_is_equivalent_to_listing_the_hours(zone, step, hours):
     year = at("2026-01-01T00:00"), at("2027-01-01T00:00")
     stepped, listed = (list(between(Cron(f"0 {each} * * *", zone), *year)) for each in (step, hours))
     assert stepped == listed

@@ -14,7 +14,7 @@ from tests.testapp.models import Customer, Order
 pytestmark = pytest.mark.django_db(databases=["default", "second"])
 
 
-def test_an_instances_runs_in_another_database_are_listed_and_cancelled_when_its_delete_commits(
+def test_deleting_an_instance_cancels_its_runs_in_another_database_on_commit(
     admin_client, django_capture_on_commit_callbacks
 ):
     order = Order.objects.create(customer=Customer.objects.create())

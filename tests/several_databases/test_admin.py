@@ -51,7 +51,7 @@ def test_each_admin_page_marks_the_selected_database_and_its_forms_post_to_that_
         assert parse_qs(urlsplit(target).query)["database"] == ["second"]
 
 
-def test_a_button_acts_on_the_database_of_its_page_after_another_tab_has_switched(admin_client):
+def test_an_admin_button_uses_its_pages_database_even_if_another_tab_selects_a_different_one(admin_client):
     near, far = (double.using(id="same", queue=queue).enqueue(1) for queue in ("mail", "bulk"))
     url = f"{RUNS}same/change/?database=second"
     [question] = re.findall(r'href="([^"]*/cancel/[^"]*)"', admin_client.get(url).text)

@@ -44,7 +44,7 @@ def work_until_ended(runs, *options):
 
 @committed
 @pytest.mark.parametrize("is_listed", [True, False])
-def test_a_worker_keeps_children_messages_and_steps_in_its_database(settings, is_listed):
+def test_a_worker_stores_steps_messages_and_child_runs_in_the_database_that_it_serves(settings, is_listed):
     runs = [parent.enqueue(), async_parent.enqueue()]
     if not is_listed:
         settings.DURABLE = {"SUSPEND_AFTER": 0}
@@ -70,7 +70,7 @@ def test_a_step_that_enqueues_in_another_database_logs_no_warning(caplog):
 
 
 @committed
-def test_start_creates_an_executor_row_in_the_database_of_each_run():
+def test_the_start_method_registers_a_worker_in_the_database_of_each_run():
     both_run = Barrier(2)
 
     @step
@@ -171,7 +171,7 @@ def test_metrics_cover_each_database(rf):
 
 
 @pytest.mark.parametrize(("down", "up"), [BOTH, BOTH[::-1]])
-def test_a_scrape_fails_only_if_every_database_is_down(rf, down, up):
+def test_the_metrics_view_fails_only_if_every_database_is_down(rf, down, up):
     pytest.importorskip("prometheus_client", reason="needs the package prometheus-client")
     view, request = MetricsView.as_view(token="t"), rf.get("/", headers={"Authorization": "Bearer t"})
 

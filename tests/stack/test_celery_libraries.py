@@ -154,7 +154,7 @@ def test_sentrys_cron_monitors_get_check_ins(shop):
     worker.says("hourly is ok")
 
 
-def test_celery_once_triggers_a_check_message_and_works_if_tasks_are_sent_on_commit(shop):
+def test_the_celery_once_library_works_with_on_commit_as_the_system_check_advises(shop):
     tasks = """
         from celery_once import QueueOnce
         from app import app
@@ -189,7 +189,7 @@ def test_django_cachalot_triggers_a_check_message_until_the_package_apps_are_exc
 
 
 @pytest.mark.parametrize("is_off", [True, False], ids=["off", "eager"])
-def test_sqlite_is_accepted_unless_something_needs_postgresql(tmp_path, is_off):
+def test_sqlite_passes_the_checks_if_no_workflow_or_celery_task_needs_the_database_queue(tmp_path, is_off):
     settings = """
         DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "db.sqlite3"}}
         CELERY_TASK_ALWAYS_EAGER = CELERY_TASK_STORE_EAGER_RESULT = bool(os.environ.get("IS_EAGER"))

@@ -151,7 +151,7 @@ def test_isolated_steps_share_no_connection_that_an_app_opened_at_startup(projec
     assert postgres.value("SELECT status FROM durable_workflow_status") == "SUCCESS"
 
 
-def test_isolated_steps_get_the_setup_of_manage_py_and_their_own_random_numbers(project, postgres):
+def test_isolated_steps_inherit_globals_set_by_manage_py_but_not_the_random_state(project, postgres):
     project.write(
         "manage.py",
         """
@@ -224,7 +224,7 @@ def test_a_script_with_its_own_settings_and_preload_list_can_use_isolated_steps(
     assert "from the script True" in script.output
 
 
-def test_code_under_the_reloader_gets_no_stdin_can_use_process_pools_and_is_reloaded(project, postgres):
+def test_autoreload_works_with_workflows_that_read_stdin_and_use_process_pools(project, postgres):
     project.write("prices.py", "PRICE = 1")
     project.write(
         "app/workflows.py",

@@ -30,7 +30,9 @@ WORKFLOWS = """
 """
 
 
-def test_a_database_restart_does_not_repeat_a_step_that_has_written_to_its_run(project, postgres):
+def test_a_database_restart_does_not_repeat_a_step_that_reported_progress_or_enqueued_a_run(
+    project, postgres
+):
     project.write("app/workflows.py", WORKFLOWS)
     project.write("calls", "")
     project.manage("migrate")

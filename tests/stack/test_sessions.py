@@ -240,7 +240,7 @@ def test_a_woken_run_gets_its_tenants_search_path_on_a_pooled_connection(project
     assert schemas == [name or '"$user"' for name in names]
 
 
-def test_jobs_that_change_nothing_share_one_connection(project, postgres):
+def test_jobs_reuse_one_connection_if_they_do_not_change_its_session_state(project, postgres):
     project.python("""
         from app.workflows import identify_with_orm, identify_with_sql
 
@@ -277,7 +277,9 @@ def test_a_worker_never_reapplies_settings_that_another_pooler_client_left_behin
 
 
 @pytest.mark.parametrize("mode", ["transaction", "session"])
-def test_a_reset_keeps_the_settings_of_a_poolers_connect_query(project, postgres, start_pgbouncer, mode):
+def test_resetting_the_database_session_keeps_settings_from_pgbouncers_connect_query(
+    project, postgres, start_pgbouncer, mode
+):
     postgres.query("SELECT durable_enqueue('atomic') FROM generate_series(1, 3)")
     postgres.query("ALTER SCHEMA public RENAME TO shop")
     pooler = start_pgbouncer(

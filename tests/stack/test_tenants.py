@@ -321,7 +321,7 @@ with schema_context("blue"):
     assert run(shop, source) == [{"erased": 1, "kept": {}, "row_deleted": True}, "DELAYED"]
 
 
-def test_start_and_replay_use_the_schema_of_the_run(shop):
+def test_starting_or_replaying_a_run_uses_the_schema_of_its_tenant(shop):
     source = """
 with schema_context("red"):
     handle = async_body.start([Note.objects.get()])
@@ -385,7 +385,7 @@ with schema_context("red"):
     assert run(shop, f"drain(); report(retrieve({run_id!r}).result(timeout=0))") == "red"
 
 
-def test_a_run_keeps_its_schema_on_a_worker_that_still_uses_a_custom_tenant_hook(shop):
+def test_a_custom_tenant_hook_can_restore_a_schema_stored_by_the_built_in_hook(shop):
     source = """
 with schema_context("red"):
     report(sync_child.enqueue().id)

@@ -99,13 +99,13 @@ def count_deadlocks() -> int:
         return int(cursor.fetchone()[0])
 
 
-def test_most_at_once_counts_the_runs_that_overlap_in_time():
+def test_the_most_at_once_helper_counts_overlapping_runs():
     at = [datetime(2026, 1, 1, tzinfo=connection.timezone) + timedelta(seconds=n) for n in range(5)]
     runs = [Ran("k", at[0], at[2]), Ran("k", at[1], at[3]), Ran("k", at[3], at[4])]
     assert [level for _, level in most_at_once(runs)["k"]] == [1, 2, 1]
 
 
-def test_most_starts_returns_the_most_runs_that_started_within_one_period():
+def test_the_most_starts_helper_returns_the_peak_number_of_starts_in_any_period():
     at = [datetime(2026, 1, 1, tzinfo=connection.timezone) + timedelta(seconds=n) for n in (0, 1, 2, 5)]
     assert most_starts(at, timedelta(seconds=2)) == 2
     assert most_starts(at, timedelta(seconds=2, microseconds=1)) == 3

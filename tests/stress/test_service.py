@@ -76,7 +76,7 @@ def test_concurrent_starts_and_stops_never_run_a_job_on_two_threads(seed):
     assert "durable-storm" not in [thread.name for thread in threading.enumerate()]
 
 
-def test_a_stop_does_not_wait_for_a_thread_that_was_started_after_it():
+def test_stopping_a_service_does_not_wait_for_the_new_thread_of_a_concurrent_restart():
     def start_again():
         if restarts:
             restarts.pop()()

@@ -92,7 +92,7 @@ def test_a_unique_task_is_deduplicated_by_arguments_that_are_not_json_types(jobs
 
 
 @pytest.mark.parametrize("name", ["echo", "echo_json", "once"])
-def test_oversized_arguments_are_refused_without_being_expanded(jobs, name):
+def test_oversized_or_circular_task_arguments_are_rejected(jobs, name):
     task, loop = getattr(jobs, name), []
     loop.append(loop)
     with pytest.raises(PayloadTooLarge):
@@ -133,7 +133,7 @@ def test_a_directly_called_task_gets_a_task_context(jobs):
     assert not WorkflowStatus.objects.exists()
 
 
-def test_a_direct_call_may_pass_its_own_context(jobs):
+def test_a_directly_called_task_accepts_a_task_context_from_its_caller(jobs):
     context = mock.Mock(attempt=10)
     assert [jobs.count.call(context), jobs.count.call(context, 5), jobs.count.call(context=context)] == [
         11,
@@ -153,7 +153,7 @@ def test_a_workflow_gathers_the_results_of_tasks(jobs):
 
 
 @pytest.mark.parametrize("is_async", [False, True], ids=["sync", "async"])
-def test_a_workflow_continues_after_its_task_was_deleted(jobs, is_async):
+def test_a_workflow_still_replays_after_a_finished_task_that_it_enqueued_is_deleted(jobs, is_async):
     def body():
         result = jobs.echo.enqueue(CART)
         values = gather(result)

@@ -53,7 +53,7 @@ def test_a_unique_task_is_deduplicated_against_one_enqueued_with_another_on_dupl
 
 
 @pytest.mark.parametrize("policy", ["follow", "replace"])
-def test_a_task_repeats_an_enqueue_that_uses_on_duplicate_when_it_retries_but_not_when_it_wakes(jobs, policy):
+def test_an_enqueue_with_on_duplicate_is_repeated_on_a_task_retry_but_not_on_a_replay(jobs, policy):
     jobs.edit_and_reindex.enqueue(policy)
     for _ in range(3):
         drain()
@@ -76,6 +76,6 @@ def test_a_workflow_that_enqueues_a_task_twice_with_on_duplicate_replace_cancels
 
 
 @pytest.mark.parametrize("options", [{"on_duplicate": "follow"}, {"on_duplicate": "skip", "unique": True}])
-def test_on_duplicate_needs_unique_and_a_known_value(jobs, options):
+def test_the_on_duplicate_option_requires_a_unique_task_and_a_valid_policy(jobs, options):
     with pytest.raises(contract.InvalidTask, match="on_duplicate"):
         jobs.add.using(**options)

@@ -73,7 +73,7 @@ def test_a_woken_task_does_not_repeat_an_earlier_enqueue_and_warns_if_its_argume
     assert "other arguments" in caplog.text
 
 
-def test_a_manually_retried_task_can_enqueue_a_new_job_even_if_it_was_suspended_before(jobs):
+def test_a_task_that_waited_and_then_failed_can_enqueue_a_new_job_when_retried_manually(jobs):
     result = jobs.hand_out_once.enqueue(waits=True)
     drain()
     shift(61)
@@ -83,7 +83,7 @@ def test_a_manually_retried_task_can_enqueue_a_new_job_even_if_it_was_suspended_
     assert done == [0, 2]  # the execution that woke returned the recorded job
 
 
-def test_a_retried_task_recorded_by_an_older_release_can_enqueue_a_job_with_new_arguments(jobs):
+def test_a_task_started_before_an_upgrade_can_enqueue_a_different_job_when_retried(jobs):
     result = jobs.hand_out_once.enqueue(waits=False)
     drain()
     assert StepOutput.objects.update(fingerprints=None)
@@ -93,7 +93,7 @@ def test_a_retried_task_recorded_by_an_older_release_can_enqueue_a_job_with_new_
 
 
 @pytest.mark.parametrize("what", ["message", "time", "child"])
-def test_a_woken_task_recorded_by_an_older_release_does_not_repeat_its_enqueue(jobs, what):
+def test_a_task_suspended_before_an_upgrade_does_not_repeat_its_enqueue_when_it_wakes(jobs, what):
     result = jobs.wait_for.enqueue(what)
     drain()
     assert StepOutput.objects.update(fingerprints=None)
@@ -105,7 +105,7 @@ def test_a_woken_task_recorded_by_an_older_release_does_not_repeat_its_enqueue(j
     assert (result.status, done) == ("SUCCESSFUL", [0])
 
 
-def test_a_retried_task_does_not_enqueue_again_a_job_whose_result_it_recorded(jobs):
+def test_a_retried_task_reuses_the_recorded_result_of_a_job_instead_of_enqueueing_it_again(jobs):
     result = jobs.wait_then_fail.enqueue()
     drain()
     result.refresh()

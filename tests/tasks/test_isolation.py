@@ -58,14 +58,14 @@ def test_invalid_isolation_options_are_rejected_in_the_decorator_and_in_the_sett
 
 
 @pytest.mark.parametrize("delay", [60, timedelta(seconds=60)])
-def test_countdown_is_rejected_in_favor_of_run_after_which_must_be_a_datetime(jobs, delay):
+def test_a_task_rejects_the_countdown_option_and_a_non_datetime_run_after_option(jobs, delay):
     with pytest.raises(TypeError, match="did you mean 'run_after'"):
         jobs.get_pid.using(countdown=delay)
     with pytest.raises(contract.InvalidTask, match="must be a datetime"):
         jobs.get_pid.using(run_after=delay)
 
 
-def test_an_isolated_task_has_no_run_timeout_and_requires_an_upgraded_worker(jobs, configure):
+def test_the_run_of_an_isolated_task_stores_no_timeout_and_is_hidden_from_old_workers(jobs, configure):
     configure(isolated=True, timeout=300, soft_timeout=270, max_memory=500)
     tasks = jobs.get_pid, jobs.get_pid.using(timeout=60), jobs.get_pid.using(isolated=False, timeout=30)
     runs = [WorkflowStatus.objects.get(pk=each.enqueue().id) for each in tasks]
@@ -86,7 +86,7 @@ def test_a_task_that_opts_out_of_isolation_does_not_inherit_the_isolation_timeou
     assert result.status == status
 
 
-def test_a_scheduled_isolated_task_requires_an_upgraded_worker_and_rejects_a_timeout_override(jobs):
+def test_a_scheduled_isolated_task_is_hidden_from_old_workers_and_cannot_override_its_timeout(jobs):
     schedules.set("hourly", jobs.describe, cron="0 * * * *")
     assert schedules.run_now("hourly").record.headers["min_format"] == 3
     with pytest.raises(InvalidOption, match="decorator"):
@@ -119,7 +119,7 @@ def test_eager_mode_runs_isolated_tasks_and_steps_in_the_process_of_the_test(job
     assert jobs.describe.get_result(result.id).return_value[0] == run.result()[0] == os.getpid()
 
 
-def test_a_mocked_soft_timeout_in_eager_mode_retries_the_task_with_a_step_timeout_error(jobs):
+def test_eager_mode_retries_a_task_that_raises_soft_timeout(jobs):
     with mock.patch.object(jobs, "time") as time, eager():
         time.sleep.side_effect = SoftTimeout
         result = jobs.hang_once.enqueue()
@@ -132,7 +132,7 @@ def reach_soft_timeout():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_mocked_soft_timeout_in_eager_mode_reaches_the_workflow_as_step_timeout():
+def test_eager_mode_converts_a_steps_soft_timeout_exception_to_step_timeout():
     @workflow
     def body():
         try:

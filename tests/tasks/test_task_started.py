@@ -20,7 +20,7 @@ def jobs(settings):
     return jobs
 
 
-def test_a_receiver_gets_the_running_task_even_if_only_errors_are_logged(jobs, caplog):
+def test_the_task_started_signal_is_sent_even_if_the_log_level_is_error(jobs, caplog):
     received = []
 
     def receive(task_result, **kwargs):
@@ -41,7 +41,7 @@ def test_django_logs_the_start_of_a_task_even_if_the_project_has_no_receiver(job
     assert any(result.id in line and "RUNNING" in line for line in caplog.messages)
 
 
-def test_a_task_gets_its_context_even_if_only_errors_are_logged(jobs, caplog):
+def test_a_task_receives_its_task_context_even_if_the_log_level_is_error(jobs, caplog):
     caplog.set_level(logging.ERROR, contract.task_logger.name)
     result = jobs.hand_out.enqueue([[], []], "enqueue")
     drain()

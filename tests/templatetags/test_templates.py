@@ -35,7 +35,7 @@ def test_a_template_cannot_modify_a_run(call):
     assert control.counts() == {"ENQUEUED": 1}
 
 
-def test_result_now_renders_as_none_until_the_run_succeeds_and_then_as_its_result():
+def test_the_result_now_property_renders_as_none_until_the_run_succeeds():
     run = double.enqueue(2)
     assert render("{{ run.status }} {{ run.result_now }}", run=run) == "ENQUEUED None"
     drain()

@@ -98,7 +98,7 @@ def test_a_database_without_migrations_has_the_same_objects_and_executes_runs(un
     assert run.result() == 1
 
 
-def test_on_sqlite_immediate_tasks_succeed_and_durable_calls_raise_that_they_need_postgresql():
+def test_sqlite_supports_immediate_tasks_but_durable_calls_raise_a_clear_error():
     done = subprocess.run([sys.executable, "-c", ON_SQLITE], capture_output=True, text=True, cwd=ROOT)
     assert done.returncode == 0, done.stderr
     _, value, *errors = done.stdout.splitlines()

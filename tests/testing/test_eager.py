@@ -119,9 +119,7 @@ def test_eager_mode_does_not_skip_a_snooze_or_the_delay_of_a_run_enqueued_earlie
         assert (polls.enqueue().status, earlier.status, calls) == ("DELAYED", "DELAYED", [1])
 
 
-def test_eager_mode_raises_endless_drain_for_a_workflow_that_always_enqueues_itself(
-    durable_eager, monkeypatch
-):
+def test_eager_mode_raises_an_error_if_a_workflow_enqueues_itself_forever(durable_eager, monkeypatch):
     monkeypatch.setattr(eager_mode, "MAX_SKIPS", 3)
 
     @workflow
@@ -214,7 +212,7 @@ def test_drain_does_not_raise_a_child_error_that_the_parent_catches(fails):
 
 @pytest.mark.parametrize("is_eager", [False, True])
 @pytest.mark.parametrize("failures", [1, 2])
-def test_raise_errors_raises_a_step_error_only_if_the_run_is_left_waiting_to_retry_the_step(
+def test_the_raise_errors_option_raises_a_step_error_only_while_its_retry_is_still_pending(
     is_eager, failures
 ):
     errors = [KeyError("total")] * failures

@@ -210,7 +210,7 @@ def test_assert_survives_executes_rate_limited_steps():
     assert len(assert_survives(flow.enqueue, check=lambda: booked() == ["a", "b"])) == 9
 
 
-def test_the_start_function_of_assert_survives_can_call_drain_shift_and_send():
+def test_other_testing_helpers_work_inside_the_function_passed_to_assert_survives():
     flow = declare(lambda: [book("a"), recv("go", timeout=600)])
 
     def start():
@@ -231,7 +231,7 @@ def test_assert_survives_fails_for_a_run_that_waits_forever_but_ignores_preexist
     assert_survives(lambda: echo.enqueue(1), check=lambda run: run.result() == 1)
 
 
-def test_assert_survives_fails_if_leaked_state_keeps_a_later_trial_from_reaching_its_crash_point():
+def test_assert_survives_fails_if_a_repeated_run_never_reaches_the_planned_crash():
     trials = count()
     flow = declare(lambda is_first: is_first and upsert("a"))
     assert "not reached" in failure(lambda: flow.enqueue(next(trials) == 0))

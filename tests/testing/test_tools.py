@@ -186,7 +186,7 @@ class FaultTests(TestCase):
         assert run.result() == "done"
         assert run.record.steps.get(step=1).attempts == 3
 
-    def test_shift_advances_the_max_wait_of_a_debounced_run(self):
+    def test_a_debounced_run_starts_when_the_clock_is_shifted_past_its_max_wait(self):
         debounced = echo.debounce("key", 60, max_wait=100)
         run = debounced.enqueue(1)
         shift(50)
@@ -225,7 +225,7 @@ class FaultTests(TestCase):
             drain()
         assert (run.status, len(ran)) == (Status.SUCCESS, 2)
 
-    def test_fail_step_and_crash_at_raise_and_list_the_executed_steps_if_their_step_never_ran(self):
+    def test_injecting_a_fault_into_a_step_that_never_runs_raises_and_lists_the_steps_that_ran(self):
         for fault in (fail_step("bok", ValueError("told")), crash_at("bok"), crash_at("bok", when="after")):
             two_steps.enqueue()
             with pytest.raises(AssertionError, match=r"'bok'\. Steps that ran: .*'book'"), fault:

@@ -101,7 +101,7 @@ def test_an_error_is_logged_again_if_it_recurs_after_the_service_has_recovered(r
 
 
 @pytest.mark.parametrize("error", [SystemExit(1), KeyboardInterrupt(), GeneratorExit()])
-def test_no_exception_ends_the_service_thread(run, error):
+def test_a_service_thread_survives_any_exception(run, error):
     run(fail(error), ask)
 
 

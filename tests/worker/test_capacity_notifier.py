@@ -51,7 +51,7 @@ def test_other_workers_are_notified_when_capacity_under_a_limit_is_freed(
 
 
 @pytest.mark.parametrize(("freed", "expected"), [(1, 0), (2, 1)])
-def test_other_workers_are_notified_only_for_capacity_that_this_worker_did_not_fill(
+def test_a_worker_notifies_others_of_freed_capacity_only_if_it_does_not_use_it_all_itself(
     notifications, freed, expected
 ):
     ExecutorFactory.create_batch(2)

@@ -59,7 +59,7 @@ def count(status: Status) -> int:
 
 
 @pytest.mark.parametrize("limit", LIMITS)
-def test_one_transaction_writes_an_outcome_and_claims_the_capacity_that_it_frees(limit):
+def test_saving_a_result_and_claiming_the_next_run_share_a_transaction_even_with_limits(limit):
     LIMITS[limit]()
     worker = Worker()
     worker.end_run()
@@ -73,7 +73,7 @@ def test_one_transaction_writes_an_outcome_and_claims_the_capacity_that_it_frees
         assert cursor.rowcount == 1
 
 
-def test_a_claim_counts_slots_that_were_freed_after_the_claim_was_prepared():
+def test_a_pending_claim_counts_the_slots_that_were_freed_in_the_meantime():
     Queue.objects.set("default", fair=True)
     ready(12)
     worker = Worker()
@@ -108,7 +108,7 @@ def test_a_lock_on_the_queues_row_does_not_delay_writing_a_runs_outcome():
         assert (count(Status.SUCCESS), count(Status.PENDING)) == (1, 0)
 
 
-def test_a_run_still_counts_toward_the_limit_if_a_failed_claim_rolls_back_its_outcome(monkeypatch):
+def test_a_finished_run_still_counts_toward_the_limit_if_saving_its_result_is_rolled_back(monkeypatch):
     monkeypatch.setattr(usage, "POLL_INTERVAL", 0.0)
     LIMITS["concurrency"]()
     worker = Worker()
@@ -153,7 +153,7 @@ def test_a_claim_sent_with_a_batch_of_writes_does_not_turn_off_synchronous_commi
 @pytest.mark.parametrize("cursors", ["never", "always"])
 @pytest.mark.parametrize("limits", [{}, {"concurrency": 9}], ids=["unplanned", "planned"])
 @pytest.mark.parametrize("is_empty", [False, True])
-def test_a_run_requeued_by_a_batch_of_writes_is_claimed_without_another_poll(
+def test_a_run_requeued_in_the_same_transaction_as_a_claim_is_found_without_another_poll(
     settings, cursors, limits, is_empty
 ):
     """A released run, like a child, has the id of the claim's own transaction, and lies before the cursor."""

@@ -71,7 +71,7 @@ def test_a_child_process_gets_the_options_of_its_parent():
     assert again == {**told, "child": True, "heartbeat_file": Path("beat.1")}
 
 
-def test_the_parents_heartbeat_file_is_as_old_as_the_oldest_file_of_its_children(tmp_path):
+def test_the_supervisors_heartbeat_file_reflects_the_oldest_heartbeat_of_its_child_processes(tmp_path):
     file = tmp_path / "beat"
     parent = ProcessSupervisor(
         [["a"], ["b"]], StopRequests(), shutdown_timeout=0, burst=False, heartbeat_file=file
@@ -395,7 +395,7 @@ def test_a_memory_limit_is_rejected_if_memory_cannot_be_measured(monkeypatch, ca
 
 
 @pytest.mark.django_db(transaction=True)
-def test_run_queues_accepts_timedelta_options_and_logs_1_slot_in_the_singular(capsys):
+def test_run_queues_accepts_timedelta_options_and_logs_its_slot_count(capsys):
     run = run_in(Status.ENQUEUED)
     durations = {"shutdown_timeout": timedelta(seconds=5), "poll_interval": timedelta(seconds=0.05)}
     call_command("run_queues", burst=True, slots=1, format="text", verbosity=1, **durations)

@@ -29,7 +29,7 @@ def pool(monkeypatch):
     return limit
 
 
-def test_enough_connections_leave_the_options_unchanged_and_log_nothing(caplog):
+def test_worker_options_are_unchanged_if_the_database_has_enough_connections(caplog):
     assert fit_to_connections(OPTIONS) == OPTIONS
     assert caplog.records == []
 

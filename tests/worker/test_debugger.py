@@ -114,7 +114,7 @@ def test_breakpoints_in_workflows_and_steps_work_under_the_reloader(project):
         terminal.expect(b"succeeded")
 
 
-def test_a_reload_and_ctrl_c_at_the_prompt_leave_the_terminal_usable(project):
+def test_the_terminal_stays_usable_after_an_autoreload_and_ctrl_c_in_pdb(project):
     with closing(Terminal(project, "--shutdown-timeout=0")) as terminal:
         terminal.expect(b"(Pdb)")
         project.write("app/workflows.py", "EDITED = 4000")

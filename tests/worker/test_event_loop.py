@@ -272,7 +272,9 @@ def test_the_heartbeat_reports_a_step_while_it_is_in_progress(worker, monkeypatc
     assert Executor.objects.get(pk=row.pk).steps is None
 
 
-def test_the_check_for_lost_runs_makes_no_query_for_runs_that_just_started(worker, django_assert_num_queries):
+def test_a_worker_does_not_query_whether_it_still_owns_async_runs_that_just_started(
+    worker, django_assert_num_queries
+):
     begun, let_go = threading.Event(), threading.Event()
 
     @workflow
@@ -331,7 +333,7 @@ def test_async_steps_of_a_sync_workflow_run_on_the_workers_event_loop(worker):
     assert handle.result() == [worker.loop.thread_id] * 2
 
 
-def test_a_sync_workflow_is_stopped_when_its_run_is_lost_during_an_async_step(worker):
+def test_an_async_step_of_a_sync_workflow_is_cancelled_when_the_worker_loses_the_run(worker):
     entered, seen = threading.Event(), []
 
     @step
@@ -355,7 +357,7 @@ def test_a_sync_workflow_is_stopped_when_its_run_is_lost_during_an_async_step(wo
     assert seen == ["cancelled"]
 
 
-def test_two_calls_of_a_socket_callback_are_not_reported_as_a_blocked_loop(worker, caplog):
+def test_consecutive_calls_of_the_same_callback_are_not_mistaken_for_a_blocked_event_loop(worker, caplog):
     ours, theirs = socket.socketpair()
     inside, leave = threading.Semaphore(0), threading.Semaphore(0)
 

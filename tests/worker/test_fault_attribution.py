@@ -108,7 +108,7 @@ def test_runs_on_their_last_crash_recovery_attempt_are_executed_one_at_a_time(
     assert [run.result(timeout=30) for run in runs] == ["alone"] * 3
 
 
-def test_of_two_runs_suspected_of_crashing_workers_one_is_requeued_before_the_other_starts(worker, settings):
+def test_a_worker_that_claims_two_runs_suspected_of_causing_crashes_requeues_one_first(worker, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
 
     @workflow(name="test.suspect")
@@ -129,7 +129,7 @@ def test_of_two_runs_suspected_of_crashing_workers_one_is_requeued_before_the_ot
         transition.disconnect(delay_release)
 
 
-def test_a_worker_claims_from_no_other_queue_during_a_runs_last_crash_recovery_attempt(worker, settings):
+def test_a_worker_stops_claiming_while_it_executes_a_run_suspected_of_crashing_workers(worker, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
     released = []
 

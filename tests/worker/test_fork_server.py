@@ -104,7 +104,7 @@ def test_isolated_code_sees_a_setting_that_a_background_thread_of_the_project_ha
     until(lambda: all(is_gone(each.pid) for each in descendants))
 
 
-def test_isolated_code_still_runs_if_the_project_starts_a_thread_and_cannot_be_loaded_twice(project, enqueue):
+def test_isolated_code_still_runs_if_loading_the_project_in_a_second_process_fails(project, enqueue):
     project.write("app/workflows.py", f"port = socket.create_server(('127.0.0.1', {free_port()})){THREAD}")
     enqueue()
     assert "succeeded" in project.manage("run_queues", "--burst")
@@ -231,7 +231,7 @@ def test_log_handlers_get_each_line_of_an_isolated_process_once_even_if_it_is_ki
     assert output.count("shown by Django") == 3
 
 
-def test_log_handlers_that_are_subclassed_or_changed_by_isolated_code_get_each_line_once(project, enqueue):
+def test_customized_log_handlers_get_each_line_from_an_isolated_process_once(project, enqueue):
     project.write(
         "app/workflows.py",
         """
@@ -260,7 +260,7 @@ def test_log_handlers_that_are_subclassed_or_changed_by_isolated_code_get_each_l
     assert (project.folder / "replaced.log").read_text().split() == ["late", "lost"]
 
 
-def test_a_log_filter_added_on_process_start_sees_the_thread_state_of_the_job(project, enqueue):
+def test_a_log_filter_added_at_process_start_can_read_thread_locals_set_by_the_job(project, enqueue):
     project.write(
         "app/workflows.py",
         """
@@ -287,9 +287,7 @@ def test_a_log_filter_added_on_process_start_sees_the_thread_state_of_the_job(pr
     assert [json.loads(line)["customer"] for line in output.splitlines() if "charged" in line] == ["acme"]
 
 
-def test_a_workers_metrics_port_reports_project_counters_of_all_processes_but_only_its_own_runs(
-    project, enqueue
-):
+def test_a_worker_exports_custom_metrics_for_all_processes_but_run_metrics_only_for_itself(project, enqueue):
     project.write("app/workflows.py", "from prometheus_client import Counter")
     project.write("app/workflows.py", "work = Counter('orders', 'Orders taken').inc")
     project.environment["PROMETHEUS_MULTIPROC_DIR"] = str(project.folder)

@@ -51,7 +51,7 @@ def test_a_worker_with_a_hanging_receiver_logs_the_stack_and_exits(may_return, c
     assert not Executor.objects.alive().exists()
 
 
-def test_a_background_worker_counts_as_dead_until_a_hanging_receiver_returns(may_return, caplog):
+def test_a_background_worker_is_considered_dead_while_a_signal_receiver_hangs(may_return, caplog):
     background = BackgroundWorker()
     echo.enqueue(1)
     background.start()

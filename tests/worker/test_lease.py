@@ -65,7 +65,7 @@ def test_each_start_registers_a_new_worker_row(db):
     assert one.executor != other.executor
 
 
-def test_the_lease_is_first_renewed_after_a_sixth_of_its_length_and_then_every_third(heartbeat):
+def test_the_first_lease_renewal_comes_after_half_the_usual_interval(heartbeat):
     assert 490 < heartbeat.tick() <= 500
     assert 990 < heartbeat.tick() <= 1000
 

@@ -74,7 +74,7 @@ def test_an_event_loop_that_a_step_leaves_running_is_logged_once_and_stays_usabl
     assert [record.workflow_id for record in list_records(caplog, "loop_left")] == [runs[0].id]
 
 
-def test_an_event_loop_left_running_in_to_thread_is_kept_for_later_calls(start_worker, request):
+def test_an_event_loop_left_running_in_an_executor_thread_is_available_to_later_calls(start_worker, request):
     loop, started = asyncio.new_event_loop(), set()
     request.addfinalizer(loop.close)
 
@@ -92,7 +92,9 @@ def test_an_event_loop_left_running_in_to_thread_is_kept_for_later_calls(start_w
     assert workflow(name="publish")(lambda: render()).enqueue().result(timeout=LONGEST)
 
 
-def test_queries_under_a_loop_that_is_left_running_leak_no_connection(start_worker, use_browser, monkeypatch):
+def test_a_workflow_that_leaves_an_event_loop_running_does_not_leak_a_database_connection(
+    start_worker, use_browser, monkeypatch
+):
     monkeypatch.setenv("DJANGO_ALLOW_ASYNC_UNSAFE", "1")
 
     @workflow
@@ -106,9 +108,7 @@ def test_queries_under_a_loop_that_is_left_running_leak_no_connection(start_work
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-def test_a_steps_queries_in_asyncio_run_share_one_connection_and_are_retried_if_it_is_lost(
-    start_worker, is_async
-):
+def test_queries_made_through_asyncio_run_share_a_connection_and_survive_its_loss(start_worker, is_async):
     losses = ["SELECT pg_terminate_backend(pg_backend_pid())"]
 
     @step
@@ -139,7 +139,7 @@ def test_a_thread_that_dies_while_it_is_idle_is_replaced(start_worker, monkeypat
     assert count.enqueue().result(timeout=LONGEST) == 0
 
 
-def test_the_event_loop_continues_after_a_run_has_stopped_it(start_worker):
+def test_the_workers_event_loop_survives_a_workflow_that_calls_loop_stop(start_worker):
     @workflow
     async def stop_loop():
         asyncio.get_running_loop().stop()

@@ -122,7 +122,7 @@ def test_the_listener_stops_at_once_while_it_waits(ear):
     assert ear.service_thread.stop(5)
 
 
-def test_the_listener_warns_once_and_closes_its_connection_if_no_notification_arrives(monkeypatch, caplog):
+def test_the_listener_warns_once_and_disconnects_if_its_test_notification_never_arrives(monkeypatch, caplog):
     """As behind a transaction pooler: the statement succeeds, and the server's notification goes nowhere."""
     monkeypatch.setattr(listener_module, "PROBE_TIMEOUT", 0.05)
     monkeypatch.setattr(listener_module, "_read_notifications", lambda pgconn: iter(()))
@@ -137,7 +137,7 @@ def test_the_listener_warns_once_and_closes_its_connection_if_no_notification_ar
     assert "LISTEN_DATABASE" in caplog.text
 
 
-def test_the_probe_notification_is_sent_from_another_session(monkeypatch):
+def test_the_listener_sends_its_test_notification_from_a_separate_connection(monkeypatch):
     """Through a transaction pooler a session hears what it sends itself, and nothing else."""
     senders, arrived = [], listener_module._read_notifications
 

@@ -88,7 +88,7 @@ NEXT_WRITES = {
 
 
 @pytest.mark.parametrize("write", NEXT_WRITES.values(), ids=NEXT_WRITES)
-def test_a_run_replays_instead_of_writing_after_a_failover_loses_its_last_step(write):
+def test_a_run_is_replayed_if_a_failover_loses_its_last_recorded_step(write):
     calls = []
 
     @workflow(name="test.transfer")
@@ -108,7 +108,7 @@ def test_a_run_replays_instead_of_writing_after_a_failover_loses_its_last_step(w
     assert WorkflowStatus.objects.filter(parent_id=run.id).count() <= 1
 
 
-def test_an_async_workflow_repeats_the_lost_steps_of_its_branches():
+def test_an_async_workflow_repeats_concurrent_steps_whose_results_were_lost_in_a_failover():
     first_is_lost, begun = threading.Event(), []
 
     @step
@@ -130,7 +130,7 @@ def test_an_async_workflow_repeats_the_lost_steps_of_its_branches():
     assert len(begun) == 2
 
 
-def test_a_checkpoint_invisible_to_an_older_snapshot_is_not_treated_as_lost():
+def test_a_step_result_hidden_by_repeatable_read_is_not_mistaken_for_a_lost_commit():
     has_snapshot, is_recorded, begun = threading.Event(), threading.Event(), []
 
     @step(atomic=True)
@@ -158,7 +158,7 @@ def test_a_checkpoint_invisible_to_an_older_snapshot_is_not_treated_as_lost():
     assert len(begun) == 1
 
 
-def test_a_run_whose_outcome_a_failover_lost_is_repeated_without_waiting_for_runs_claimed_with_it():
+def test_a_run_is_repeated_promptly_if_a_failover_loses_its_result():
     may_end, claims = threading.Event(), {}
 
     @workflow(name="test.pair")
@@ -175,7 +175,7 @@ def test_a_run_whose_outcome_a_failover_lost_is_repeated_without_waiting_for_run
     assert long.result(timeout=30)
 
 
-def test_the_slot_of_a_cancelled_run_is_freed_again_if_a_failover_loses_that_commit():
+def test_a_cancelled_run_does_not_keep_its_concurrency_slot_after_a_failover():
     Queue.objects.set("default", concurrency=1)
     rows = []
 

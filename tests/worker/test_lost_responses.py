@@ -48,7 +48,7 @@ def test_an_atomic_step_whose_commit_response_was_lost_is_not_done_twice(drain):
     assert run.status == Status.SUCCESS
 
 
-def test_an_atomic_step_whose_commit_response_was_lost_does_not_fail_on_its_own_row(drain):
+def test_a_lost_commit_response_does_not_cause_a_duplicate_key_error_in_an_atomic_step(drain):
     @step(atomic=True)
     def book() -> int:
         transaction.on_commit(cut_own_connection)
@@ -84,7 +84,7 @@ def test_an_atomic_step_that_lost_its_connection_before_the_commit_runs_again(dr
     assert Ledger.objects.filter(run_id=run.id).count() == 1
 
 
-def test_a_connection_lost_in_an_atomic_block_is_an_outage_even_after_reconnecting(db):
+def test_an_error_from_a_lost_connection_counts_as_an_outage_even_if_django_has_reconnected(db):
     with pytest.raises(OperationalError) as lost, transaction.atomic():
         cut_own_connection()
     assert connection.is_usable()

@@ -81,7 +81,7 @@ def answer_notification(maintenance_timer: MaintenanceTimer, clock: StillClock) 
     return waited
 
 
-def test_the_timer_backs_off_on_notifications_while_nothing_is_due(db, clock):
+def test_the_timer_responds_more_slowly_to_repeated_notifications_if_no_run_is_due(db, clock):
     maintenance_timer = MaintenanceTimer("default")
     waits = [answer_notification(maintenance_timer, clock) for _ in range(8)]
     assert waits[0] == 0 < waits[1] <= SOON
@@ -91,7 +91,7 @@ def test_the_timer_backs_off_on_notifications_while_nothing_is_due(db, clock):
     assert answer_notification(maintenance_timer, clock) == 0
 
 
-def test_the_timer_reacts_to_a_notification_immediately_after_a_quiet_period(db, clock):
+def test_the_timer_resets_its_backoff_after_a_period_without_notifications(db, clock):
     maintenance_timer = MaintenanceTimer("default")
     for _ in range(8):
         answer_notification(maintenance_timer, clock)

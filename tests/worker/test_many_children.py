@@ -69,14 +69,14 @@ def endless_patience(monkeypatch):
     monkeypatch.setattr(patience, "MAX_SECONDS", 2 * LONGEST)
 
 
-def test_a_parent_is_not_replayed_while_its_children_keep_ending(endless_patience, family):
+def test_a_parent_is_not_replayed_for_each_child_if_they_finish_in_quick_succession(endless_patience, family):
     family.finish_children(10)
     assert family.executions < 5
     family.open_gates()
     assert family.parent.result(timeout=LONGEST) == [True] * SIZE
 
 
-def test_a_parent_is_suspended_while_no_child_ends(family):
+def test_a_parent_is_suspended_if_none_of_its_children_finishes_for_a_while(family):
     family.finish_children(1)
     until(lambda: family.parent.status == Status.WAITING)
     family.open_gates()
@@ -92,7 +92,7 @@ def test_a_parent_is_suspended_when_its_worker_stops(endless_patience, family):
     stopping.join()
 
 
-def test_cancelling_a_parent_that_waits_for_children_in_its_slot_frees_the_slot(endless_patience, family):
+def test_cancelling_a_parent_that_is_waiting_for_its_children_frees_its_worker_slot(endless_patience, family):
     family.finish_children(2)
     control.cancel(family.parent, cascade=False)
     until(lambda: family.parent.record.claim_seq is None)

@@ -148,7 +148,7 @@ def test_async_runs_that_wait_for_a_lock_free_their_slots_and_threads(start_work
     assert [run.result(timeout=20) for run in runs] == [None] * 10
 
 
-def test_runs_with_an_uncommitted_message_free_their_slots(start_worker):
+def test_runs_blocked_by_an_uncommitted_send_free_their_worker_slots(start_worker):
     runs = [ledger.enqueue() for _ in range(MANY)]
     with left_open(send_many, runs, "hello"):
         start_worker()
@@ -156,7 +156,7 @@ def test_runs_with_an_uncommitted_message_free_their_slots(start_worker):
     assert [run.result(timeout=20) for run in runs] == ["hello"] * MANY
 
 
-def test_finished_children_of_locked_parents_do_not_occupy_slots(start_worker):
+def test_a_finished_child_frees_its_worker_slot_even_if_its_parents_row_is_locked(start_worker):
     parents = [parent.enqueue(f"child {number}") for number in range(MANY)]
     drain()
     send_many([f"child {number}" for number in range(MANY)], "done")

@@ -66,7 +66,7 @@ def test_many_runs_that_became_due_during_a_pause_wake_after_it(worker):
 
 
 @pytest.mark.parametrize("kind", ["retries", "sleeps", "async retries", "async sleeps"])
-def test_pausing_a_workflow_suspends_its_run_even_at_a_short_wait(worker, kind):
+def test_pausing_a_workflow_suspends_its_run_at_the_next_sleep_or_retry_however_short(worker, kind):
     calls = []
     is_repaired = False
 
@@ -130,7 +130,7 @@ def test_claims_use_a_cursor_to_skip_a_paused_backlog_only_if_it_is_long(backlog
     assert claims == {"update_claimed_after_cursor" if backlog == BACKLOG else "update_claimed_from_front"}
 
 
-def test_start_leaves_a_paused_run_in_its_queue(monkeypatch):
+def test_the_start_method_leaves_the_run_queued_if_its_workflow_is_paused(monkeypatch):
     monkeypatch.setattr(inline.LocalExecutor, "submit", inline.LocalExecutor._run)  # on this thread
     control.pause_workflows(echo.declaration.name)
     assert echo.start(1).status == Status.ENQUEUED
@@ -138,7 +138,7 @@ def test_start_leaves_a_paused_run_in_its_queue(monkeypatch):
     assert echo.start(1).status == Status.SUCCESS
 
 
-def test_pausing_a_workflow_suspends_a_run_begun_with_start_between_step_retries():
+def test_pausing_a_workflow_also_stops_step_retries_in_a_run_started_without_a_worker():
     has_begun = threading.Event()
     is_repaired = threading.Event()
 

@@ -128,7 +128,7 @@ def test_a_queue_at_its_limit_is_not_polled_again_and_again(clock):
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("queue", ["default", None])
-def test_a_run_that_was_locked_at_its_notification_is_found_by_one_extra_poll(clock, queue):
+def test_an_extra_poll_finds_a_run_whose_row_was_locked_when_the_worker_was_notified(clock, queue):
     fleet = Fleet(clock)
     fleet.pick_up(1.0)
     fleet.starts.clear()

@@ -229,7 +229,7 @@ def test_runs_claimed_after_the_pool_closes_are_released():
     assert len(given_back) == 2
 
 
-def test_runs_being_released_are_not_reported_as_orphaned(caplog, clock):
+def test_runs_that_a_stopping_worker_requeues_are_not_logged_as_orphaned(caplog, clock):
     ready(1)
     watch = Watch(slots=1)
     watch.pool.close()
@@ -372,7 +372,7 @@ def test_a_missing_queue_is_reported_once_and_served_when_it_is_created(caplog):
     assert watch.taken == ["later"]
 
 
-def test_a_queue_whose_poll_interval_is_not_below_the_lease_is_reported_once(caplog):
+def test_a_worker_warns_once_if_a_queues_poll_interval_is_at_least_as_long_as_the_lease(caplog):
     QueueFactory.create(name="slow", polling_interval=30.0)
     QueueFactory.create(name="quick", polling_interval=29.9)
     with caplog.at_level(logging.WARNING, "django_durable"):
@@ -449,7 +449,7 @@ def test_a_waiting_run_is_claimed_when_it_wakes(clock):
     assert watch.taken == ["default"]
 
 
-def test_the_poller_shortens_its_wait_to_the_wake_time_of_a_run_that_its_worker_suspended(monkeypatch):
+def test_the_poller_schedules_its_next_poll_for_when_a_suspended_run_is_due(monkeypatch):
     monkeypatch.setattr("django_durable.worker.services.poller.LEARN_WAKES", 0.0)
     watch = Watch(slots=1, interval=100.0)
     watch.tick()
@@ -491,7 +491,7 @@ def test_a_claim_error_other_than_a_conflict_is_logged_once_and_the_queue_is_ret
     ]
 
 
-def test_a_queue_whose_runs_a_receiver_rejects_does_not_block_other_queues(caplog):
+def test_a_signal_receiver_that_raises_for_one_queue_does_not_block_other_queues(caplog):
     for name in ("bad", "good"):
         QueueFactory.create(name=name)
         ready(2, name)
@@ -512,7 +512,7 @@ def test_a_queue_whose_runs_a_receiver_rejects_does_not_block_other_queues(caplo
     assert WorkflowStatus.objects.filter(queue="bad", status=Status.DELAYED, claims=0).count() == 2
 
 
-def test_poll_all_records_whether_any_queue_had_work():
+def test_a_poll_of_all_queues_records_whether_it_found_work():
     ready(1)
     watch = Watch(slots=2)
     number = watch.poller.poll_all()
@@ -523,7 +523,7 @@ def test_poll_all_records_whether_any_queue_had_work():
     assert watch.poller.full_polls.last == (number, False)
 
 
-def test_poll_all_is_not_recorded_as_complete_before_the_queue_list_is_loaded():
+def test_a_poll_of_all_queues_does_not_count_until_the_queue_list_is_loaded():
     watch = Watch(slots=2)
     watch.served_queues.is_read = False
     watch.poller.poll_all()

@@ -52,13 +52,15 @@ def full() -> Full:
     return Full()
 
 
-def test_a_single_outcome_waits_briefly_for_others_without_a_query(full, django_assert_num_queries):
+def test_the_worker_briefly_delays_writing_a_result_in_order_to_batch_it_with_others(
+    full, django_assert_num_queries
+):
     full.end(1)
     with django_assert_num_queries(0):
         assert full.tick() == GATHER
 
 
-def test_after_the_wait_one_query_writes_the_outcome_and_claims_the_next_run(full, django_assert_num_queries):
+def test_one_query_writes_a_buffered_result_and_claims_the_next_run(full, django_assert_num_queries):
     full.end(1)
     full.tick()
     with django_assert_num_queries(1):
@@ -153,7 +155,7 @@ def test_runs_that_were_prefetched_are_released_if_no_run_ends(full, given_back,
     assert len(full.taken) == SLOTS
 
 
-def test_a_worker_that_released_stalled_prefetched_runs_does_not_also_release_its_next_run(
+def test_a_worker_keeps_a_newly_claimed_run_after_requeueing_runs_that_waited_too_long(
     full, given_back, clock
 ):
     """Or the worker would claim and release for ever, each time before a slot could begin the run."""
@@ -184,7 +186,7 @@ def test_another_queue_gets_its_turn_while_runs_are_prefetched(full, given_back)
     assert full.poller.choose_claim(SLOTS).state.queue.name == "other"
 
 
-def test_the_worker_does_not_wait_for_more_outcomes_when_the_queue_is_empty():
+def test_the_worker_skips_the_batching_delay_when_the_queue_is_empty():
     watch = Watch(slots=SLOTS)
     loop = WorkerLoop(watch.pool.runner.writer, watch.poller, watch.pool)
     ready(SLOTS - 1)

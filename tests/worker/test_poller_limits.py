@@ -91,7 +91,7 @@ def test_the_poller_makes_no_query_while_the_rate_window_is_full(django_assert_n
         assert 2990 < watch.tick() <= 3000
 
 
-def test_a_concurrency_limit_causes_no_query_for_rate_windows():
+def test_the_poller_makes_no_rate_limit_query_for_a_queue_with_only_a_concurrency_limit():
     Queue.objects.set("default", concurrency=1)
     ready(2)
     watch = Watch(slots=5, interval=100.0)
@@ -131,7 +131,7 @@ def test_a_finished_run_unblocks_other_queues_that_share_its_limit_key():
     assert {run.queue, *watch.taken} == {"first", "second"}
 
 
-def test_a_finished_run_does_not_trigger_a_poll_of_a_queue_blocked_by_another_key():
+def test_finishing_a_run_does_not_trigger_a_poll_of_a_queue_blocked_by_an_unrelated_limit():
     Limit.objects.set("k", max_starts=1, per=3600)
     QueueFactory(name="other")
     ready(2, queue="other", limit_key="k")

@@ -78,7 +78,7 @@ def test_a_woken_run_blocked_by_a_limit_does_not_delay_woken_runs_of_other_queue
     assert cool(full) > 90
 
 
-def test_a_woken_run_in_a_full_partition_does_not_delay_one_that_wakes_later_in_another_partition():
+def test_a_partition_at_its_concurrency_limit_does_not_delay_wake_ups_in_other_partitions():
     Queue.objects.update(partition_worker_concurrency=1)
     ready(1, partition_key="p")
     watch = Watch(slots=5, interval=100.0)
@@ -105,7 +105,7 @@ def test_woken_runs_are_claimed_before_a_backlog_of_queued_runs(monkeypatch):
     assert [run.id for run in watch.pool.owned] == [woken.id]
 
 
-def test_a_woken_run_that_another_worker_suspended_is_found_within_an_interval_despite_a_backlog():
+def test_a_busy_worker_promptly_resumes_a_due_run_that_another_worker_suspended():
     ready(20)
     watch = Watch(slots=1, interval=0.02)
     watch.tick()

@@ -61,7 +61,7 @@ def test_a_worker_that_cannot_start_is_started_again_after_a_code_change(tmp_pat
     assert run(tmp_path, code=1) == "xx"
 
 
-def test_a_worker_that_fails_on_code_which_has_since_changed_is_started_again(tmp_path):
+def test_the_reloader_restarts_a_failed_worker_if_the_code_has_changed_in_the_meantime(tmp_path):
     assert run(tmp_path, code="sys.stdin.read(1) and 1") == "xx"
 
 
@@ -93,7 +93,9 @@ def test_files_beside_manage_py_are_watched_although_the_parent_has_not_imported
     assert changes.next() == tmp_path / name
 
 
-def test_a_child_stops_when_a_module_changes_that_it_imported_at_its_start(tmp_path, monkeypatch):
+def test_a_worker_stops_for_a_reload_when_an_imported_module_outside_the_project_changes(
+    tmp_path, monkeypatch
+):
     monkeypatch.setattr("django_durable.worker.supervisor.INTERVAL", 0.01)
     monkeypatch.syspath_prepend(tmp_path)
     (tmp_path / "outside_the_project.py").touch()

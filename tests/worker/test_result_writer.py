@@ -84,7 +84,7 @@ def test_all_waiting_outcomes_are_written_in_one_statement(desk, django_assert_n
     assert {held for _, held in desk.told} == {True}
 
 
-def test_a_busy_writer_postpones_outcomes_while_a_workflow_is_waiting_for_a_checkpoint(desk, monkeypatch):
+def test_a_busy_result_writer_saves_step_results_before_run_outcomes(desk, monkeypatch):
     monkeypatch.setattr("django_durable.worker.services.writer.OUTCOME_INTERVAL", LONGEST)
     stepping, ended = claimed(2)
     desk.writer.write()
@@ -128,7 +128,7 @@ def test_each_checkpoint_in_a_batch_is_checked_against_its_own_claim_token(desk)
     assert [row[0] for row in steps()] == [mine.id]
 
 
-def test_only_the_current_of_two_executions_of_a_run_in_one_batch_is_written(desk):
+def test_a_write_from_a_stale_execution_is_rejected_even_if_batched_with_a_valid_write(desk):
     (former,) = claimed(1)
     present = former._replace(token=ExecutorFactory.create().id)
     WorkflowStatus.objects.update(claim_token=present.token)
@@ -174,7 +174,7 @@ def test_a_run_whose_result_cannot_be_stored_fails_with_an_error_that_gives_the_
     assert "NUL" in str(decode_error(error))
 
 
-def test_a_run_is_deferred_if_its_outcome_cannot_be_stored_in_any_form(desk):
+def test_a_run_is_deferred_if_neither_its_result_nor_an_error_can_be_stored(desk):
     (run,) = claimed(1)
     desk.end(run)
     with fault("P0001", times=1_000, condition=ENDS):
@@ -230,7 +230,7 @@ def test_a_stopping_writer_first_writes_its_waiting_outcomes():
     assert told == [True] * 5
 
 
-def test_a_finished_writer_refuses_checkpoints_and_outcomes_as_superseded(desk):
+def test_the_result_writer_rejects_writes_after_it_has_shut_down(desk):
     (run,) = claimed(1)
     desk.writer.finish()
     with pytest.raises(Superseded):
@@ -239,7 +239,7 @@ def test_a_finished_writer_refuses_checkpoints_and_outcomes_as_superseded(desk):
     assert desk.told == [(run.id, False)]
 
 
-def test_a_deferred_run_does_not_block_other_outcomes_in_its_batch(desk):
+def test_one_batch_of_writes_can_defer_one_run_and_complete_another(desk):
     later, done = claimed(2)
     desk.end(later, Deferred(60.0, failures=1))
     desk.end(done)

@@ -142,7 +142,7 @@ def test_a_reused_process_executes_many_steps_and_exits_with_its_worker(call, wo
     assert not is_running(pid)
 
 
-def test_a_reused_process_keeps_its_connection_but_resets_session_context_and_alarm_between_calls(call):
+def test_a_reused_process_keeps_its_connection_but_resets_its_state_between_steps(call):
     assert call("leave_state") == call("leave_state")
 
 
@@ -183,7 +183,7 @@ def test_a_steps_memory_limit_does_not_apply_to_the_next_step_in_the_same_proces
     assert call("get_pid", max_memory=400) != pid
 
 
-def test_the_death_of_an_idle_process_fails_no_call(call):
+def test_a_reused_process_that_dies_while_idle_is_replaced_without_failing_the_next_step(call):
     os.kill(pid := call("get_pid"), signal.SIGKILL)
     assert call("get_pid") != pid
 
@@ -203,13 +203,13 @@ def test_a_stopping_worker_kills_a_busy_reused_process_and_requeues_its_run(job,
     assert (run.status, run.record.claims, is_running(pid)) == ("ENQUEUED", 0, False)
 
 
-def test_log_records_arrive_before_the_call_returns_and_while_the_process_is_idle(call, caplog):
+def test_a_reused_process_forwards_log_records_both_during_and_after_a_step(call, caplog):
     call("log_now_and_later")
     assert "during the call" in caplog.messages
     until(lambda: "after the call" in caplog.messages)
 
 
-def test_a_step_in_a_reused_process_frees_its_worker_slot_while_its_runs_row_is_locked(job, tmp_path):
+def test_a_step_in_a_reused_process_frees_its_worker_slot_while_blocked_by_a_lock_on_its_run(job, tmp_path):
     blocked = job.enqueue("report_progress", str(tmp_path / "marks"))
     until(lambda: read_marks(tmp_path / "marks"))
     other = job.enqueue("get_pid")

@@ -142,7 +142,7 @@ def test_two_runs_can_prepare_a_statement_of_the_same_name(in_slot):
         ("SET SESSION AUTHORIZATION pg_monitor; SET search_path = acme", False),
     ],
 )
-def test_enqueue_and_progress_work_and_preserve_a_role_or_search_path_that_the_step_has_set(
+def test_a_step_can_enqueue_and_report_progress_after_changing_its_role_or_search_path(
     in_slot, change, atomic
 ):
     def use_package():

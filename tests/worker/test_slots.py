@@ -109,7 +109,7 @@ slots = pytest.mark.parametrize("house", [2], indirect=True, ids=["2 slots"])
 
 
 @slots
-def test_slots_are_taken_before_a_workflow_begins_and_free_when_it_ends(house):
+def test_a_run_occupies_a_worker_slot_from_its_submission_until_it_ends(house):
     gate = Gate()
     flow = declare(gate)
     flow.enqueue_many([((), {})] * 2)

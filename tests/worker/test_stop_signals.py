@@ -43,7 +43,7 @@ class TestStopRequests:
         sender.join()
         assert (requests.wants_stop, requests.wants_force) == (True, False)
 
-    def test_two_signals_count_as_two_while_native_code_holds_the_gil(self, requests):
+    def test_a_second_sigterm_forces_shutdown_even_if_both_arrive_while_c_code_holds_the_gil(self, requests):
         # Each signal is delivered before raise() returns, and no Python code runs between the two calls.
         send = getattr(ctypes.PyDLL(None), "raise")
         assert list(map(send, [int(signal.SIGTERM)] * 2)) == [0, 0]

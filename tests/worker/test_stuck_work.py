@@ -60,7 +60,7 @@ def test_the_worker_reports_when_cancelled_runs_hold_all_its_slots(watch, clock,
     assert check.stuck_since is None
 
 
-def test_a_worker_at_max_tasks_counts_as_stuck_once_only_cancelled_runs_are_still_executing(watch, clock):
+def test_a_worker_that_reached_max_tasks_is_reported_as_stuck_if_only_cancelled_runs_remain(watch, clock):
     watch.pool.max_runs = 2
     check, (lost, other) = CheckOwnership(watch.pool, "default"), watch.pool.owned
     control.cancel([lost.id])
@@ -73,7 +73,9 @@ def test_a_worker_at_max_tasks_counts_as_stuck_once_only_cancelled_runs_are_stil
     assert check.stuck_since is not None
 
 
-def test_the_ownership_check_makes_no_query_for_runs_that_just_started(watch, django_assert_num_queries):
+def test_a_worker_does_not_query_whether_it_still_owns_runs_that_just_started(
+    watch, django_assert_num_queries
+):
     with django_assert_num_queries(0):
         CheckOwnership(watch.pool, "default").tick()
 

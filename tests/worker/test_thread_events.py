@@ -43,7 +43,7 @@ def test_waiting_for_a_checkpoint_blocks_until_it_is_written(threads):
     waits.result(PATIENCE)
 
 
-def test_waiting_for_a_written_checkpoint_returns_immediately(threads):
+def test_waiting_for_a_checkpoint_does_not_block_if_it_is_already_written(threads):
     receipt = in_flight()
     receipt.finish(True)
     threads.submit(receipt.wait).result(PATIENCE)

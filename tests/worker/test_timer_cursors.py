@@ -104,7 +104,7 @@ def test_a_run_that_woke_in_a_paused_queue_is_found_after_the_unpause_without_a_
     assert was_handled(run)
 
 
-def test_timers_work_if_the_vacuum_lag_cannot_be_read(work, settings, monkeypatch):
+def test_a_delayed_run_is_still_queued_if_the_query_that_monitors_vacuum_fails(work, settings, monkeypatch):
     settings.DURABLE = {}
     in_sql("select_vacuum_lag", "pg_replication_slots", "missing")(monkeypatch)
     run = create_due("delay")
@@ -135,7 +135,7 @@ def test_queries_for_due_runs_skip_dead_rows_with_the_default_settings(work, set
 
 
 @pytest.mark.slow
-def test_recovery_finds_orphans_without_reading_the_ended_runs_of_live_workers(monkeypatch):
+def test_recovery_finds_the_runs_of_dead_workers_without_scanning_finished_runs(monkeypatch):
     StillClock(monkeypatch, "maintenance.recovery")
     Queue.objects.set("default")
     with old_horizon():

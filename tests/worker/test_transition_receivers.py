@@ -147,7 +147,7 @@ def test_a_child_wakes_its_parent_when_a_transition_receiver_is_connected(drain,
     assert told == ["obeys", "parent"]
 
 
-def test_a_superseded_outcome_sends_no_signal(desk, listen):
+def test_no_transition_signal_is_sent_if_the_worker_no_longer_owns_the_finished_run(desk, listen):
     told = []
 
     def note(run, **_):
@@ -161,7 +161,7 @@ def test_a_superseded_outcome_sends_no_signal(desk, listen):
     assert (told, desk.told) == ([], [(run.id, False)])
 
 
-def test_drain_raises_refused_when_a_receiver_refuses_an_outcome(drain, listen):
+def test_drain_raises_if_a_transition_receiver_fails_while_a_result_is_being_saved(drain, listen):
     def refuse(**_):
         raise ValueError("no")
 
@@ -173,7 +173,7 @@ def test_drain_raises_refused_when_a_receiver_refuses_an_outcome(drain, listen):
 
 
 @pytest.mark.parametrize("rejected", [{0}, {2}, {4}, {1, 3}, {0, 1, 2, 3, 4}], ids=str)
-def test_a_receivers_writes_are_rolled_back_only_for_the_runs_whose_claim_it_rejects(rejected):
+def test_a_signal_receiver_error_during_a_claim_rolls_back_only_the_writes_for_that_run(rejected):
     Queue.objects.set("default")
     ids = [echo.enqueue(number).id for number in range(5)]
 

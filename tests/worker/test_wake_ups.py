@@ -197,9 +197,7 @@ def test_a_rate_limited_run_or_step_proceeds_without_polling_when_the_window_reo
     repeat(done)
 
 
-def test_a_run_starts_if_its_rate_window_reopens_while_the_worker_queries_the_reopening_time(
-    done, job, monkeypatch
-):
+def test_rate_limited_runs_still_start_if_query_latency_exceeds_the_rate_period(done, job, monkeypatch):
     def fetch_over_slow_network(name, *args, fetch=statements.fetch, **kwargs):
         if name == "select_next_start_time":
             time.sleep(0.2)

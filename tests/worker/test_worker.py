@@ -160,7 +160,7 @@ def test_a_burst_worker_executes_overdue_runs_and_the_runs_of_lost_workers():
     assert (orphan.status, delayed.status) == (Status.SUCCESS, Status.SUCCESS)
 
 
-def test_a_worker_without_maintenance_does_not_queue_due_runs():
+def test_a_worker_with_the_no_maintenance_flag_does_not_queue_delayed_runs():
     delayed = echo.using(delay=0.001).enqueue(2)
     burst("--no-maintenance")
     assert delayed.status == Status.DELAYED
@@ -223,7 +223,7 @@ def test_a_run_that_outlasts_the_shutdown_timeout_is_released():
     assert run.status == Status.ENQUEUED
 
 
-def test_runs_prefetched_from_a_fair_queue_alternate_between_partitions_and_are_released_at_shutdown(
+def test_prefetching_preserves_fair_order_and_requeues_unstarted_runs_at_shutdown(
     monkeypatch,
 ):
     # However slow the machine is, the worker finds its runs quick, and releases none for being stalled.
@@ -429,7 +429,7 @@ def test_the_event_loop_survives_an_asyncio_task_that_calls_sys_exit():
     assert (first.status, second.status) == (Status.ERROR, Status.SUCCESS)
 
 
-def test_the_last_run_under_max_tasks_may_outlast_the_shutdown_timeout():
+def test_reaching_max_tasks_lets_the_last_run_finish_regardless_of_the_shutdown_timeout():
     @workflow(name="test.worker.last")
     async def last():
         await asleep(0.3)  # short enough to stay in the worker

@@ -54,7 +54,7 @@ def test_a_cancel_from_outside_accepts_a_reason_that_is_not_a_string(drain):
 @pytest.mark.parametrize(
     ("ask", "text"), [(lambda: Fail, ""), (lambda: Fail(Declined("no money")), "no money")]
 )
-def test_raising_fail_as_a_class_or_with_an_error_fails_the_run_at_once(drain, ask, text):
+def test_the_fail_exception_ends_the_run_even_if_raised_without_a_string_message(drain, ask, text):
     @workflow(max_attempts=5)
     def body():
         try:

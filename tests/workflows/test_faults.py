@@ -160,9 +160,7 @@ class TestInfrastructure:
 
     @pytest.mark.parametrize("kind", [kind for kind in KINDS if "atomic" in kind])
     @pytest.mark.parametrize("statement", ["SELECT 1 / 0", HANG_UP])
-    def test_committed_atomic_work_succeeds_even_if_its_on_commit_callback_fails(
-        self, kind, statement, caplog
-    ):
+    def test_a_failing_on_commit_callback_is_logged_and_does_not_fail_the_run(self, kind, statement, caplog):
         def work():
             Group.objects.create(name="once")
             transaction.on_commit(lambda: execute(statement))
@@ -203,7 +201,7 @@ class TestInfrastructure:
         assert run.status == Status.SUCCESS
 
 
-def test_a_subprocess_terminated_while_the_worker_is_not_stopping_fails_the_run():
+def test_a_subprocess_killed_by_sigterm_fails_the_run_if_the_worker_is_not_shutting_down():
     run = enqueue_as("step", lambda: subprocess.run("kill -TERM $$", shell=True, check=True))
     drain()
     assert run.status == Status.ERROR
@@ -329,9 +327,7 @@ class TestDeploy:
         self.assert_waits_for_the_fix(run, shop, lambda: setattr(shop.release, "is_bad", False))
 
     @pytest.mark.parametrize("slow", ["body", "task"])
-    def test_a_run_is_undone_if_its_retry_fails_before_a_slow_asyncio_task_has_replayed_its_steps(
-        self, shop, slow
-    ):
+    def test_a_failed_run_is_undone_even_if_an_asyncio_task_had_not_finished_replaying(self, shop, slow):
         async def fail():
             while "reserve" not in shop.log:  # Only the first attempt has to wait.
                 await asyncio.sleep(0.01)
@@ -420,7 +416,7 @@ class TestDeploy:
         stored.update(input='{"args": [1, 2]}')
         self.assert_waits_for_the_fix(run, shop, lambda: stored.update(input=fitting))
 
-    def test_a_run_with_undos_waits_for_a_fix_after_a_mismatch_in_its_child(self, shop):
+    def test_a_run_with_undos_waits_for_a_code_fix_if_its_child_cannot_be_replayed(self, shop):
         @workflow
         def sell():
             shop.charge()
@@ -432,7 +428,7 @@ class TestDeploy:
         shop.release.is_bad = True
         self.assert_waits_for_the_fix(run, shop, lambda: setattr(shop.release, "is_bad", False))
 
-    def test_a_run_with_undos_waits_for_a_fix_if_an_awaited_run_failed_on_a_mismatch(self, shop):
+    def test_a_run_with_undos_waits_for_a_code_fix_if_a_run_that_it_awaits_cannot_be_replayed(self, shop):
         other = shop.ship.enqueue()
 
         @workflow
@@ -486,9 +482,7 @@ class TestDeploy:
             monkeypatch.setattr(vault, "is_down", True)
         self.assert_waits_for_the_fix(run, shop, fix)
 
-    def test_a_step_that_reads_an_undecodable_payload_makes_its_run_wait_for_a_fix_without_failing(
-        self, shop
-    ):
+    def test_a_run_with_undos_waits_for_a_fix_if_its_step_cannot_decode_another_runs_result(self, shop):
         other = workflow(name="faults.other")(lambda: 1).enqueue()
         drain()
         stored = WorkflowStatus.objects.filter(pk=other.id)

@@ -153,7 +153,7 @@ def test_each_failure_or_cancel_of_a_run_starts_its_own_handler(shop):
     assert (shop.log, len(run.follow_ups())) == (["close ERROR", "close CANCELLED"], 2)
 
 
-def test_a_run_cancelled_and_resumed_mid_step_triggers_its_failure_handler_only_once_it_ends(shop):
+def test_a_failure_handler_waits_for_its_run_to_end_if_the_run_is_resumed_after_a_cancel(shop):
     @step
     def interrupt():
         if not run.follow_ups():
@@ -167,7 +167,7 @@ def test_a_run_cancelled_and_resumed_mid_step_triggers_its_failure_handler_only_
     assert shop.log == ["close SUCCESS"]
 
 
-def test_children_forks_and_bulk_enqueued_runs_get_the_failure_handler(shop):
+def test_the_failure_handler_also_applies_to_forked_bulk_enqueued_and_child_runs(shop):
     @workflow
     def parent():
         shop.fails.enqueue()
@@ -212,7 +212,7 @@ def test_a_failure_handler_uses_its_own_options_and_the_language_of_the_failed_r
     assert shop.log == ["close ERROR"]
 
 
-def test_if_a_failure_handler_fails_its_own_handler_can_look_up_the_original_run():
+def test_the_handler_of_a_failed_failure_handler_can_look_up_the_original_run():
     @workflow(on_failure=workflow(name="alert")(lambda run: run.arguments()["failed"].id))
     def broken(failed):
         raise ValueError
@@ -529,7 +529,7 @@ def test_the_undo_of_a_deleted_run_fails_and_leaves_a_new_run_with_its_id_alone(
     assert "has been deleted" in undo.record.error
 
 
-def test_a_fork_of_an_undo_does_not_undo_the_steps_again(shop):
+def test_forking_an_undo_run_does_not_undo_the_steps_a_second_time(shop):
     run = shop.buy.enqueue(7)
     drain()
     copy = run.follow_ups()[0].fork()

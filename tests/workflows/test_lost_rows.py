@@ -69,7 +69,7 @@ def test_a_fork_from_the_beginning_cannot_read_the_primary_key_of_a_deleted_row(
     assert (run.result(), fork.result()) == (customer.pk, "lost")
 
 
-def test_undos_and_failure_handlers_can_read_a_deleted_rows_pk_id_and_parent_link_id():
+def test_undos_and_failure_handlers_can_read_the_primary_key_of_a_deleted_child_model_row():
     seen = []
 
     def note(row):
@@ -124,7 +124,7 @@ def test_a_workflow_can_start_a_child_with_a_model_instance_that_its_step_has_de
     assert run.result() == ("lost", True)
 
 
-def test_a_model_argument_is_still_found_in_a_set_argument_after_its_row_is_deleted():
+def test_set_membership_of_a_model_argument_still_works_after_its_row_is_deleted():
     @workflow
     def body(rows, row):
         recv()

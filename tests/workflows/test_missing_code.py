@@ -28,7 +28,7 @@ def test_many_deferred_runs_are_requeued_at_a_limited_rate():
     )
 
 
-def test_the_delay_for_runs_with_missing_code_resets_once_all_earlier_ones_are_due():
+def test_the_delay_for_runs_with_missing_code_returns_to_its_minimum_once_the_backlog_clears():
     deferrals = Deferrals()
     for _ in range(1000):
         deferrals.after(LEAST, now=0.0)

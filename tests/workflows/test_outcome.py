@@ -157,7 +157,7 @@ def test_an_error_with_a_huge_message_or_invalid_characters_is_still_recorded(dr
         run.result()
 
 
-def test_an_immediate_replay_gets_the_original_arguments_even_if_the_workflow_mutated_them(drain):
+def test_a_replay_in_the_same_worker_gets_the_original_arguments_even_if_they_were_mutated(drain):
     @workflow
     def body(items, *, more):
         items.append("mine")
@@ -233,7 +233,7 @@ class TestRunRetries:
         drain()
         assert run.status == Status.ERROR
 
-    def test_using_can_set_max_attempts_for_one_run(self, drain):
+    def test_max_attempts_can_be_overridden_for_a_single_run(self, drain):
         @workflow
         def body():
             raise ValueError("no")

@@ -86,7 +86,7 @@ def test_undos_of_concurrent_step_calls_each_get_the_result_of_their_own_call(ch
     assert sorted(refunds) == [(order, charged(order), keys[order]) for order in "abc"]
 
 
-def test_the_undo_of_a_failed_step_call_does_not_get_the_result_of_its_retry(charge, refunds):
+def test_the_undo_of_a_failed_step_gets_no_result_even_if_a_later_attempt_succeeded(charge, refunds):
     orders = iter(["declined", "a"])
 
     @workflow(max_attempts=2, backoff=lambda attempt, error: 0)

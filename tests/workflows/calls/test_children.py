@@ -159,7 +159,9 @@ def test_enqueue_many_in_a_workflow_is_recorded_as_one_step(drain, double):
     assert [step.name for step in run.steps()] == ["durable.enqueue_many", *["durable.result"] * 5]
 
 
-def test_a_child_with_an_explicit_id_returns_the_existing_run_or_raises_a_conflict(drain, double, obeys):
+def test_enqueueing_a_child_with_an_existing_id_returns_that_run_unless_the_workflow_differs(
+    drain, double, obeys
+):
     double.using(id="taken").enqueue(1)
 
     @workflow(name="parent")
@@ -329,7 +331,7 @@ ODD = [
 
 @pytest.mark.parametrize("error", ODD, ids=lambda error: type(error).__name__)
 @pytest.mark.parametrize("is_async", [False, True])
-def test_an_unusual_exception_in_a_child_reaches_the_parent_without_a_retry(drain, error, is_async):
+def test_a_parent_can_catch_its_childs_failure_whatever_the_exception_type(drain, error, is_async):
     tries = []
 
     @workflow(name="blocking")
@@ -362,7 +364,7 @@ def test_an_unusual_exception_in_a_child_reaches_the_parent_without_a_retry(drai
     assert tries == [1]
 
 
-def test_a_rewound_parent_succeeds_if_its_existing_child_has_a_renamed_workflows_old_name(drain):
+def test_a_parent_can_be_rewound_after_its_child_workflow_is_renamed(drain):
     @workflow(name="new name", aliases=["old name"])
     def child():
         return "found"

@@ -200,7 +200,7 @@ def test_a_rewound_call_starts_a_new_child_with_the_current_arguments(drain, tol
 
 
 @pytest.mark.parametrize(("pinned", "calls"), [(None, ["first", "second"]), ("mine", ["first", "first"])])
-def test_a_rewind_resumes_a_failed_child_only_if_the_repeated_call_reuses_its_id(drain, pinned, calls):
+def test_a_rewind_resumes_a_failed_child_only_if_the_child_has_an_explicit_id(drain, pinned, calls):
     seen = []
 
     @workflow(name="fails")
@@ -230,7 +230,7 @@ def test_a_rewind_resumes_a_failed_child_only_if_the_repeated_call_reuses_its_id
     assert seen == calls
 
 
-def test_a_replay_after_a_rewind_reuses_the_new_child_instead_of_starting_a_third(drain, tell):
+def test_a_child_started_after_a_rewind_is_not_started_again_on_replay(drain, tell):
     @workflow(name="order")
     def order():
         first = tell("x")

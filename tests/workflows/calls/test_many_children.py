@@ -135,7 +135,7 @@ def test_cancelling_the_wait_for_one_child_does_not_affect_the_wait_for_another(
 
 
 @pytest.mark.parametrize("way", ASYNC_WAYS)
-def test_a_parent_succeeds_after_one_retry_once_its_cancelled_children_have_finished(way, child):
+def test_a_failed_parent_needs_only_one_retry_after_its_cancelled_children_are_resumed(way, child):
     parent, ids = start_parent(way, child, 4)
     control.cancel(ids)
     drain()
@@ -171,7 +171,7 @@ def test_a_retry_repeats_only_the_children_that_had_failed(way):
     assert sorted(calls[5:]) == [calls[1], calls[3]]
 
 
-def test_a_parent_rereads_a_prefetched_child_result_after_a_step_resumes_that_child(child):
+def test_a_parent_gets_the_new_result_of_a_cancelled_child_after_resuming_it(child):
     @workflow
     def parent():
         runs = [child.using(id=f"child-{number}").enqueue() for number in range(3)]

@@ -134,7 +134,7 @@ def test_debounce_starts_a_new_run_once_the_delay_of_the_previous_run_has_ended(
     assert imports.debounce("key", 60).enqueue("b") != first
 
 
-def test_debounce_never_merges_into_an_ordinary_run(imports):
+def test_debounce_never_merges_a_call_into_a_run_that_was_enqueued_without_debounce(imports):
     ordinary = imports.using(deduplication_id="key", delay=60).enqueue("a")
     run = imports.debounce("key", 60).enqueue("b")
     assert run != ordinary
@@ -174,7 +174,7 @@ def test_debounce_merges_calls_whose_key_has_the_maximum_length(imports, letter)
     assert imports.debounce(key[1:], 60).enqueue("b") != run
 
 
-def test_debounce_merges_into_a_run_whose_deduplication_id_lacks_the_workflow_name(imports):
+def test_debounce_recognizes_a_run_whose_deduplication_id_has_the_old_format(imports):
     run = imports.debounce("key", 60).enqueue("a")
     WorkflowStatus.objects.filter(pk=run.id).update(deduplication_id="key")
     assert imports.debounce("key", 60).enqueue("b") == run

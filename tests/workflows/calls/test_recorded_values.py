@@ -42,7 +42,7 @@ def test_now_uuid4_and_random_return_the_same_values_on_replay(drain, is_async):
     assert 0 <= number < 1
 
 
-def test_the_shift_test_helper_advances_now_in_a_workflow_and_in_its_steps(drain):
+def test_shifting_the_test_clock_changes_the_time_seen_by_workflows_and_steps(drain):
     @step
     def read_time():
         return now()

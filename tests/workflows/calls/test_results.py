@@ -50,7 +50,7 @@ VALUES = [
 
 
 @pytest.mark.parametrize("value", VALUES, ids=ascii)
-def test_a_returned_argument_round_trips_unchanged(drain, value):
+def test_a_value_is_unchanged_after_being_passed_to_a_workflow_and_returned(drain, value):
     run = echo.enqueue(value)
     drain()
     result = run.result()
@@ -184,7 +184,7 @@ class TestWaiting:
 
 
 class TestInsideTestTransaction(TestCase):
-    async def test_aresult_raises_inside_transaction_before_the_run_ends_and_returns_its_result_afterwards(
+    async def test_aresult_raises_for_an_unfinished_run_but_returns_the_result_of_a_finished_one(
         self,
     ):
         run = await echo.aenqueue(1)
@@ -213,7 +213,7 @@ def test_result_reraises_a_synchronous_only_operation_error_from_the_run_unchang
 
 
 @pytest.mark.django_db
-def test_a_parent_gets_child_results_that_are_too_large_for_its_polling_query(monkeypatch):
+def test_a_parent_gets_child_results_that_are_too_large_to_fetch_in_one_batch(monkeypatch):
     monkeypatch.setattr(results, "BYTES_IN_BATCH", 10)
 
     @workflow

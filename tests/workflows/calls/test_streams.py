@@ -110,7 +110,7 @@ def test_a_closed_stream_rejects_writes_and_can_be_closed_again(drain):
     assert StreamEntry.objects.count() == 1
 
 
-def test_each_attempt_of_a_step_appends_to_the_stream_under_the_step_number(drain):
+def test_stream_entries_from_all_attempts_of_a_step_are_kept_with_the_same_step_number(drain):
     @step(max_attempts=2, interval=0)
     def works():
         write_stream("log", "trying")

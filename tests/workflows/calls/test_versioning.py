@@ -121,7 +121,7 @@ def test_code_that_deprecates_a_patch_continues_a_run_that_recorded_it(deploy, d
     assert run.result() == "later"
 
 
-def test_a_changed_step_after_a_known_patch_still_raises_unexpected_step(deploy, drain):
+def test_calling_patch_does_not_hide_a_replay_mismatch_in_a_later_step(deploy, drain):
     def other():
         do("first")
         patch("check")
@@ -135,7 +135,7 @@ def test_a_changed_step_after_a_known_patch_still_raises_unexpected_step(deploy,
         run.result()
 
 
-def test_control_replay_names_the_unknown_patch(deploy):
+def test_the_replay_check_names_a_recorded_patch_that_is_missing_from_the_code(deploy):
     run, change = deploy(new)
     change(old)
     assert "patch('check')" in control.replay(run).divergence

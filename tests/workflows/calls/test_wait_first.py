@@ -104,7 +104,7 @@ def test_why_waiting_and_the_admin_show_all_topics_of_wait_first(race, admin_cli
     assert "Timed out" in admin_client.get(page).text
 
 
-def test_wait_first_without_a_timeout_uses_one_step_number(drain):
+def test_wait_first_without_a_timeout_counts_as_a_single_step(drain):
     @workflow
     def listen():
         wait_first(topics=["a", "b"])
@@ -150,7 +150,7 @@ def test_wait_first_rejects_invalid_options(options):
 
 
 @pytest.mark.parametrize(("receives", "warnings"), [(True, 0), (False, 1)])
-def test_a_warning_is_logged_if_wait_first_keeps_returning_a_topic_without_a_recv(
+def test_wait_first_warns_if_the_workflow_repeatedly_leaves_the_message_unread(
     drain, caplog, receives, warnings
 ):
     @workflow

@@ -257,7 +257,7 @@ def test_get_event_returns_none_after_its_timeout(drain, woken):
     assert run.result() is None
 
 
-def test_an_event_set_inside_a_step_is_kept_with_the_number_of_the_step(drain):
+def test_an_event_records_which_step_set_it(drain):
     @step
     def publish():
         set_event("progress", 50)

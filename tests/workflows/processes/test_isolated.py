@@ -233,7 +233,7 @@ def test_invalid_isolation_options_and_arguments_that_cannot_be_pickled_are_refu
         takes(lambda: None)
 
 
-def test_cancelled_returns_true_inside_a_step_once_its_run_is_cancelled(run):
+def test_a_running_step_can_detect_that_its_run_was_cancelled(run):
     seen = []
 
     @step
@@ -253,7 +253,7 @@ def test_cancelled_returns_true_inside_a_step_once_its_run_is_cancelled(run):
     assert not cancelled()
 
 
-def test_progress_fractions_are_throttled_but_the_last_one_is_always_written(run, monkeypatch):
+def test_progress_updates_are_throttled_but_the_final_one_is_written(run, monkeypatch):
     StillClock(monkeypatch, "workflows.calls.events")
 
     @step
@@ -288,7 +288,7 @@ def test_an_unpicklable_result_fails_with_an_error_that_names_its_type(run):
 
 
 @pytest.mark.parametrize("atomic", [False, True])
-def test_a_step_that_stops_early_at_the_deadline_is_not_recorded(run, atomic):
+def test_a_steps_partial_result_is_not_recorded_if_its_run_has_timed_out(run, atomic):
     @step(atomic=atomic)
     def convert():
         until(cancelled)
@@ -529,7 +529,7 @@ def loses_its_program(path, times, *, to_every_process=True):
     return step_context().attempt
 
 
-def test_a_subprocess_killed_by_a_signal_to_all_processes_uses_no_attempt(tmp_path, monkeypatch):
+def test_a_step_uses_no_attempt_if_a_shutdown_signal_kills_its_subprocess(tmp_path, monkeypatch):
     monkeypatch.setattr("django_durable.workflows.processes.isolated.LOSS_BACKOFF", Backoff(0, 0))
     assert loses_its_program(str(tmp_path / "calls"), 2) == 1
 

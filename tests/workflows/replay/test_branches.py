@@ -161,7 +161,7 @@ def test_asyncio_tasks_started_inside_a_step_do_not_affect_the_replay_of_the_wor
     assert len(turns.hits) == 4
 
 
-def test_nested_branches_and_calls_beside_them_replay_with_their_own_results(die_once):
+def test_a_workflow_and_its_nested_asyncio_tasks_each_get_their_own_results_on_replay(die_once):
     results = []
 
     @workflow(name="branches.nested")
@@ -226,7 +226,7 @@ def test_a_retry_of_the_run_repeats_only_the_failed_branch(drain):
     assert sorted(turns.hits) == [("a", 1), ("b", 1), ("before", 0)]
 
 
-def test_a_retry_restores_messages_received_and_removes_events_set_after_the_failed_step(drain):
+def test_a_retry_reverts_the_recv_and_set_event_calls_made_after_the_failed_step(drain):
     refusals = [1]
 
     @step
@@ -255,7 +255,7 @@ def test_a_retry_restores_messages_received_and_removes_events_set_after_the_fai
     assert run.result() == "early"
 
 
-def test_a_patch_in_a_branch_gives_the_same_answer_on_replay(die_once):
+def test_apatch_in_an_asyncio_task_returns_the_same_value_on_replay(die_once):
     taken = []
 
     @workflow(name="branches.patched")
@@ -273,7 +273,7 @@ def test_a_patch_in_a_branch_gives_the_same_answer_on_replay(die_once):
     assert taken == [True] * 4
 
 
-def test_control_replay_finds_no_divergence_in_a_run_with_branches(drain):
+def test_the_replay_check_passes_for_a_run_with_concurrent_asyncio_tasks(drain):
     @workflow(name="branches.replayed")
     async def body():
         return await gathered([branch("a"), branch("b")])
@@ -297,7 +297,7 @@ def test_coroutines_started_in_an_undefined_order_are_rejected_with_a_hint(drain
         run.result()
 
 
-def test_legacy_step_numbers_of_top_level_tasks_are_unique():
+def test_the_old_numbering_scheme_gives_unique_step_numbers_to_calls_in_asyncio_tasks():
     numbers = [get_old_number((task,), call) for task in range(1, 50) for call in range(1, WIDTH + 1)]
     assert len(set(numbers)) == len(numbers)
     assert all(FIRST <= number < SCATTERED for number in numbers)

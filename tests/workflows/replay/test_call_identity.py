@@ -31,7 +31,7 @@ def test_a_step_gets_a_new_idempotency_key_after_each_continue_as_new():
 
 
 @pytest.mark.parametrize("in_a_task", [False, True])
-def test_patch_returns_false_in_a_run_that_began_a_timed_recv_before_the_patch_was_deployed(in_a_task):
+def test_a_new_patch_does_not_apply_to_a_run_already_waiting_in_recv_with_a_timeout(in_a_task):
     def waits():
         return [is_deployed and patch("new"), recv(timeout=3600)]
 
@@ -52,7 +52,7 @@ def test_patch_returns_false_in_a_run_that_began_a_timed_recv_before_the_patch_w
     assert (old.result(), new.result()) == ([False, "hello"], [True, "hello"])
 
 
-def test_patch_returns_false_in_a_run_that_was_waiting_to_retry_a_step_when_it_was_deployed():
+def test_a_new_patch_does_not_apply_to_a_run_already_waiting_to_retry_a_step():
     @step(max_attempts=2, interval=600)
     def flaky():
         assert is_deployed
@@ -69,7 +69,7 @@ def test_patch_returns_false_in_a_run_that_was_waiting_to_retry_a_step_when_it_w
     assert run.result() == [False, None]
 
 
-def test_run_steps_includes_a_user_step_whose_name_ends_in_timer():
+def test_a_step_named_like_an_internal_timer_is_not_hidden_from_the_list_of_steps():
     @step(name="billing.timer")
     def timer():
         pass

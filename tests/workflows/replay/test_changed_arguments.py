@@ -278,13 +278,13 @@ def test_argument_hashes_differ_between_runs_and_steps_even_if_the_arguments_are
     assert len({record.digest[-8:] for record in StepOutput.objects.filter(name=mail.name)}) == 4
 
 
-def test_a_fork_that_passes_its_new_id_to_a_copied_step_gets_no_changed_arguments_warning(finish):
+def test_the_new_run_id_of_a_fork_does_not_cause_a_warning_about_changed_arguments(finish):
     run = begin(lambda: mail(f"receipt-{workflow_id()}"))
     (copy,) = control.fork(run.id, from_step=2)
     assert not finish(retrieve(copy))
 
 
-def test_an_imported_run_that_passes_its_new_id_to_a_recorded_step_gets_no_warning(finish, tmp_path):
+def test_the_new_id_of_an_imported_run_does_not_cause_a_warning_about_changed_arguments(finish, tmp_path):
     run = begin(lambda: mail(workflow_id()))
     file = tmp_path / "run.json"
     file.write_text(run_command("durable_runs", "export", run.id))
@@ -299,7 +299,7 @@ def test_an_export_omits_argument_hashes_so_that_older_releases_can_import_it():
     assert "digest" not in record
 
 
-def test_durable_replay_lists_each_changed_call_and_succeeds(caplog):
+def test_the_durable_replay_command_reports_changed_arguments_as_warnings(caplog):
     runs = [begin(lambda: [mail(1), echo.enqueue(1)]) for _ in range(2)]
     deploy(lambda: [mail(2), echo.enqueue(2)])
     for argument in ("--unfinished", runs[0].id):

@@ -240,7 +240,7 @@ def test_a_replay_waits_for_an_asyncio_task_that_is_slow_to_reach_its_recorded_s
     assert (run.status, hits) == (Status.SUCCESS, ["late"])
 
 
-def test_a_new_patch_returns_false_if_the_asyncio_tasks_after_it_already_have_recorded_calls(deployed, drain):
+def test_a_new_patch_does_not_apply_to_a_run_whose_asyncio_tasks_are_already_past_it(deployed, drain):
     async def patched():
         return await only_these((other if await apatch("renamed") else one)("a"))
 
@@ -294,7 +294,7 @@ def test_calls_in_keyed_blocks_get_their_recorded_results_even_if_a_replay_reord
     assert len(hits) == 6
 
 
-def test_calls_in_a_keyed_block_are_not_repeated_when_new_code_moves_it_into_a_nested_task(deployed, drain):
+def test_moving_a_keyed_block_into_a_nested_asyncio_task_does_not_repeat_its_steps(deployed, drain):
     async def under(key):
         with keyed(key):
             return await asyncio.gather(ask(key), one(key))
@@ -309,7 +309,7 @@ def test_calls_in_a_keyed_block_are_not_repeated_when_new_code_moves_it_into_a_n
     assert hits == ["a", "a"]
 
 
-def test_a_recorded_keyed_call_that_is_no_longer_made_fails_the_run(drain):
+def test_a_run_fails_if_its_replay_skips_a_call_recorded_in_a_keyed_block(drain):
     keys = ["first", "second"]
 
     @workflow(name="keys.dropped")
@@ -396,7 +396,7 @@ def test_a_fork_or_rewind_without_a_step_keeps_the_whole_history(drain):
     assert control.replay(run).fits
 
 
-def test_run_steps_returns_each_recorded_call_with_its_value_or_error(drain):
+def test_the_steps_method_returns_each_recorded_call_with_its_value_or_error(drain):
     @step
     def fail():
         raise ValueError("why")
@@ -430,7 +430,7 @@ def test_asyncio_tasks_find_checkpoints_recorded_by_older_releases(deployed, dra
     assert hits == ["a", "b"]
 
 
-def test_control_replay_reports_an_asyncio_task_that_the_new_code_no_longer_starts(deployed):
+def test_the_replay_check_reports_an_asyncio_task_that_the_new_code_no_longer_starts(deployed):
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: only_these(other("a"), one("b")))
     replay = control.replay(run)
     assert "'/one.2:1'" in replay.divergence

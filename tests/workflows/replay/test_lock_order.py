@@ -63,7 +63,7 @@ def test_branches_get_a_lock_in_the_same_order_on_replay(die_once, lock):
     assert seen[0] == seen[1]
 
 
-def test_a_workflow_that_depends_on_the_lock_order_takes_the_same_path_after_a_long_wait():
+def test_tasks_acquire_an_asyncio_lock_in_the_same_order_when_replayed_after_a_sleep():
     @workflow
     async def locked():
         order = await passing_on(asyncio.Lock())

@@ -183,7 +183,7 @@ def test_a_result_delivered_second_because_of_slow_decoding_is_also_second_on_re
     assert seen == [["quick", "slow"]] * 2
 
 
-def test_an_unrecorded_call_finishes_after_all_recorded_calls_on_replay(die_once):
+def test_a_replay_delivers_recorded_results_before_the_result_of_a_newly_executed_step(die_once):
     """It is quick the second time, and the others were there before it the first time."""
 
     @workflow
@@ -202,7 +202,7 @@ def test_an_unrecorded_call_finishes_after_all_recorded_calls_on_replay(die_once
     assert seen == [[1], [1]]
 
 
-def test_a_replay_ends_a_sleep_in_the_same_order_among_the_other_calls():
+def test_concurrent_sleep_and_recv_calls_finish_in_their_original_order_on_replay():
     @workflow
     async def racing():
         got: list[object] = []
@@ -233,7 +233,7 @@ def test_a_replay_ends_a_sleep_in_the_same_order_among_the_other_calls():
     assert control.replay(run.id).fits
 
 
-def test_a_sleep_that_ends_while_the_run_is_suspended_keeps_its_order_at_later_replays():
+def test_a_sleep_and_a_recv_that_become_ready_together_finish_in_the_same_order_on_replay():
     @workflow
     async def racing():
         got: list[object] = []
@@ -291,7 +291,7 @@ def test_a_replay_keeps_the_order_of_an_asyncio_timeout_and_a_later_step_result(
     assert control.replay(run.id).fits
 
 
-def test_a_recorded_call_that_is_not_replayed_fails_the_run_instead_of_hanging(die_once, monkeypatch):
+def test_a_run_fails_instead_of_hanging_if_its_replay_skips_a_recorded_call(die_once, monkeypatch):
     monkeypatch.setattr("django_durable.workflows.replay.branches.SKIP_AFTER", 0.001)
     branches = [[1, 0], [0]]
 

@@ -33,7 +33,7 @@ def test_branches_have_time_to_act_on_one_result_before_the_next_arrives():
     assert third - second >= ITERATIONS_TO_REACT
 
 
-def test_a_result_that_arrives_alone_is_delivered_at_once():
+def test_a_step_result_is_delivered_immediately_if_no_other_result_is_pending():
     numbering = Numbering("branching")
     numbering.is_concurrent = True
     deliveries = ResultOrder({}, numbering)

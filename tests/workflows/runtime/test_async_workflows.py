@@ -372,7 +372,9 @@ async def by_completion(calls):
 
 
 @pytest.mark.parametrize("together", [by_group, by_wait, by_completion])
-def test_concurrent_calls_replay_in_call_order_however_they_are_combined(drain, number_it, together):
+def test_concurrent_steps_replay_in_call_order_whichever_asyncio_function_awaits_them(
+    drain, number_it, together
+):
     @workflow(name="together")
     async def body():
         first = await together([number_it(number) for number in range(5)])
@@ -408,7 +410,7 @@ def test_waits_in_a_task_group_suspend_and_resume_the_run(drain):
     ("said", "status"),
     [(Cancel("enough"), Status.CANCELLED), (Snooze(60), Status.DELAYED), (Fail("no use"), Status.ERROR)],
 )
-def test_cancel_snooze_and_fail_take_effect_from_inside_a_task_group(drain, said, status):
+def test_control_flow_exceptions_take_effect_when_raised_inside_a_task_group(drain, said, status):
     async def say():
         raise said
 
@@ -421,7 +423,7 @@ def test_cancel_snooze_and_fail_take_effect_from_inside_a_task_group(drain, said
     assert run.status == status
 
 
-def test_a_long_async_wait_in_a_sync_workflow_raises_async_body_needed(drain):
+def test_a_long_async_sleep_in_a_sync_workflow_raises_an_error_that_suggests_async_def(drain):
     async def waits():
         await asend(workflow_id(), "short", "topic")
         short = await arecv("topic")

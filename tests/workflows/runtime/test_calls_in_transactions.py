@@ -67,7 +67,7 @@ def test_a_durable_call_inside_a_transaction_is_refused_and_records_nothing(drai
     assert not StepOutput.objects.exists()
 
 
-def test_a_call_inside_a_transaction_is_refused_even_after_a_call_from_an_event_loop(drain):
+def test_a_step_inside_a_transaction_is_still_refused_after_the_workflow_used_asyncio_run(drain):
     @step
     def count():
         return 1

@@ -113,7 +113,7 @@ class TestTimers:
         (found,) = warned("lost_timer", body)
         assert found.startswith(line)
 
-    def test_finished_asyncio_timers_and_durable_waits_cause_no_lost_timer_warning(self, warned):
+    def test_suspending_a_run_logs_no_warning_if_its_asyncio_timers_have_finished(self, warned):
         async def body():
             async with asyncio.timeout(60) as limit:
                 await asyncio.sleep(0.001)

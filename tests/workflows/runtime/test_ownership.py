@@ -66,7 +66,7 @@ def test_a_step_stores_no_result_or_atomic_writes_after_its_worker_loses_ownersh
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("caught", [Exception, BaseException])
-def test_every_later_step_raises_superseded_even_if_the_workflow_swallowed_the_first_one(db, take, caught):
+def test_a_workflow_cannot_run_more_steps_by_catching_the_error_for_lost_ownership(db, take, caught):
     called = []
     told = []
 

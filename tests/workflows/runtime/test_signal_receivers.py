@@ -60,7 +60,7 @@ def test_a_run_that_a_transition_receiver_enqueues_is_not_a_child_of_the_workflo
     assert names == ["durable.status", "durable.cancel"]
 
 
-def test_a_run_that_a_workflow_enqueued_receiver_enqueues_is_not_a_child_of_the_workflow(drain, connect):
+def test_a_run_created_by_a_receiver_of_the_enqueue_signal_is_not_a_child_of_the_workflow(drain, connect):
     def put_one_more(ids, **_):
         if "child" in ids:
             elsewhere.using(id="notice").enqueue(2)

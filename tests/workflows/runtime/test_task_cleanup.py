@@ -108,7 +108,7 @@ def test_the_error_of_a_task_that_nobody_awaited_is_still_logged(complaints):
     assert "nobody looked" in "".join(complaints())
 
 
-def test_ignore_control_flow_wraps_the_loops_exception_handler_once_and_passes_other_errors_to_it():
+def test_a_custom_event_loop_exception_handler_is_wrapped_once_and_still_gets_errors():
     heard = []
 
     async def complain():

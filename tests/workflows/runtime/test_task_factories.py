@@ -37,7 +37,7 @@ async def race():
 
 
 @pytest.mark.parametrize("factory", FOREIGN)
-def test_a_step_call_raises_uncounted_task_if_the_workflow_replaced_the_asyncio_task_factory(drain, factory):
+def test_a_run_fails_if_its_workflow_bypasses_the_packages_asyncio_task_factory(drain, factory):
     @workflow
     async def racing():
         asyncio.get_running_loop().set_task_factory(factory)

@@ -68,7 +68,7 @@ def test_threads_inside_a_step_call_other_steps_as_plain_functions():
     assert StepOutput.objects.count() == 1
 
 
-def test_calls_on_an_event_loop_that_a_sync_workflow_runs_itself_are_refused():
+def test_a_sync_workflow_cannot_call_steps_inside_asyncio_run():
     @workflow(name="threads.loop")
     def body():
         async def both():
@@ -114,7 +114,7 @@ def warnings_about_threads(caplog):
 
 
 @pytest.mark.parametrize("call_step", [in_a_pool, in_a_thread])
-def test_a_call_from_a_thread_without_the_context_of_the_workflow_is_warned_about_once(caplog, call_step):
+def test_calling_a_step_from_a_thread_that_lacks_the_workflow_context_logs_one_warning(caplog, call_step):
     @workflow(name=f"threads.{call_step.__name__}")
     def body():
         call_step()

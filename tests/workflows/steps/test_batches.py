@@ -372,7 +372,7 @@ def test_a_long_pause_suspends_the_run_between_batches_but_not_after_the_last_on
     assert (finish(run), get_event(run.id, "progress")) == (10, 1)
 
 
-def test_a_run_cancelled_during_a_pause_finishes_the_pause_and_remaining_batches_when_resumed():
+def test_a_run_cancelled_between_batches_continues_after_the_remaining_delay_when_resumed():
     run = enqueue(size=5, pause=60)
     drain()
     run.cancel()
@@ -494,7 +494,7 @@ def test_a_fork_or_rewind_keeps_batch_progress_recorded_before_its_starting_step
     assert (finish(run), amounts()) == (10, expected)
 
 
-def test_control_replay_changes_no_rows_and_detects_that_in_batches_got_a_different_step():
+def test_the_replay_check_detects_a_changed_batch_step_without_modifying_rows():
     function = increment
 
     @workflow(name="test.changed")
@@ -520,7 +520,7 @@ def test_assert_survives_passes_for_a_workflow_that_uses_in_batches():
     assert_survives(survivor.enqueue, check=lambda: amounts() == [1] * 10)
 
 
-def test_why_waiting_reports_a_sleep_after_a_failed_batch_as_a_sleep_and_not_a_batch_pause():
+def test_a_sleep_after_a_failed_batch_is_not_reported_as_a_pause_between_batches():
     @workflow(name="test.forgiving")
     def forgiving():
         with suppress(ValueError):

@@ -145,7 +145,7 @@ def test_a_short_rate_limit_wait_does_not_suspend_the_run(charge, calls):
     assert min(second - first, third - second) >= timedelta(seconds=0.1)
 
 
-def test_a_long_backlog_of_steps_starts_in_order_and_is_released_when_the_limit_is_cleared(
+def test_rate_limited_steps_start_in_order_and_all_proceed_once_the_limit_is_removed(
     charge, calls, monkeypatch
 ):
     monkeypatch.setattr(rates, "MAX_SCHEDULED", 2)
@@ -207,7 +207,7 @@ def test_cancelling_a_rate_limited_run_lets_the_next_one_take_its_position(charg
 
 
 @pytest.mark.parametrize("is_nested", [False, True])
-def test_a_cancel_stops_a_step_that_waits_for_its_limit_key_without_being_suspended(
+def test_cancelling_a_run_interrupts_a_step_that_is_waiting_for_a_blocked_limit_key(
     calls, settings, monkeypatch, is_nested
 ):
     settings.DURABLE = {"SUSPEND_AFTER": 2 * HOUR}
@@ -292,7 +292,7 @@ def test_a_step_whose_cost_function_returns_zero_still_counts_once_toward_the_ra
     assert (calls, RateStart.objects.count()) == ([1], 1)
 
 
-def test_the_next_step_removes_cancelled_runs_from_the_rate_limit_waiting_list(charge):
+def test_starting_a_rate_limited_step_removes_cancelled_runs_from_the_waiting_list(charge):
     Limit.objects.hold("stripe", HOUR)
     runs = [charge.enqueue(order) for order in range(3)]
     drain()
@@ -350,9 +350,7 @@ def test_a_rate_limited_step_outside_a_workflow_blocks_until_it_may_start():
         call()
 
 
-def test_a_run_waiting_for_a_steps_rate_limit_shows_why_and_is_marked_for_newer_workers_only(
-    charge, admin_client
-):
+def test_a_rate_limited_run_shows_why_it_is_waiting_and_is_hidden_from_old_workers(charge, admin_client):
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     first, second = charge.enqueue(1), charge.enqueue(2)
     drain()
@@ -377,9 +375,7 @@ def test_the_step_decorator_rejects_an_invalid_limit_key_or_cost(options, error)
         step(name="call", **options)(lambda account: None)
 
 
-def test_setting_a_limit_on_a_new_key_with_an_asterisk_warns_unless_pattern_is_specified(
-    admin_client, caplog
-):
+def test_a_new_limit_key_with_an_asterisk_causes_a_warning_without_the_pattern_argument(admin_client, caplog):
     Limit.objects.set("shop:*", max_running=1, pattern=True)
     Limit.objects.set("shop:*", max_running=2)
     Limit.objects.set("literal*", max_running=1, pattern=False)
@@ -393,7 +389,7 @@ def test_setting_a_limit_on_a_new_key_with_an_asterisk_warns_unless_pattern_is_s
 class TestHold:
     @pytest.mark.parametrize("rate", [None, 100])
     @pytest.mark.parametrize("end", ["time", "lift"])
-    def test_hold_blocks_a_limit_keys_steps_and_runs_until_the_given_time_or_a_call_to_lift(
+    def test_a_hold_on_a_limit_key_blocks_steps_and_runs_until_it_expires_or_is_lifted(
         self, charge, calls, rate, end
     ):
         if rate:
@@ -498,7 +494,7 @@ class TestHold:
         page = admin_client.get("/admin/durable/limit/").content.decode()
         assert ("stripe" in page, page.count("On hold until")) == (True, 1)
 
-    def test_pruning_deletes_expired_limit_holds_and_takes_cancelled_runs_off_the_waiting_list(self, charge):
+    def test_pruning_deletes_expired_holds_and_the_waiting_list_entries_of_cancelled_runs(self, charge):
         Limit.objects.hold("stripe", HOUR), Limit.objects.hold("other", 100 * HOUR)
         run = charge.enqueue(1)
         drain()

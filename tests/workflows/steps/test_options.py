@@ -25,7 +25,7 @@ def nap():
 
 
 @pytest.mark.django_db
-def test_using_does_not_change_the_options_of_the_original_step(drain):
+def test_overriding_options_for_one_call_does_not_change_the_original_step(drain):
     @workflow
     def both():
         return [seconds_left.using(timeout=10)(), seconds_left()]
@@ -37,7 +37,7 @@ def test_using_does_not_change_the_options_of_the_original_step(drain):
 
 
 @pytest.mark.django_db
-def test_using_can_set_a_limit_key_for_one_call(drain):
+def test_a_limit_key_can_be_set_for_a_single_step_call(drain):
     @workflow
     def twice():
         seconds_left.using(limit_key="api")()
@@ -58,6 +58,6 @@ def test_a_soft_timeout_can_raise_a_custom_exception_class():
 @pytest.mark.parametrize(
     "options", [{"timeuot": 1}, {"timeout": 0}, {"soft_timeout": 1}, {"soft_timeout_error": "late"}], ids=str
 )
-def test_using_rejects_invalid_options_immediately(options):
+def test_the_using_method_of_a_step_rejects_invalid_options_immediately(options):
     with pytest.raises(InvalidOption, match="timeout"):
         nap.using(**options)

@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.mark.parametrize("delay", [0, 0.01, 3600])
 @pytest.mark.parametrize("atomic", [False, True])
-def test_snooze_in_a_step_does_not_execute_the_step_in_the_enclosing_finally_block_early(delay, atomic):
+def test_a_cleanup_step_in_a_finally_block_does_not_run_while_an_earlier_step_is_snoozed(delay, atomic):
     log = []
 
     @step(atomic=atomic)
