@@ -156,11 +156,11 @@ class WorkerLink:
         """
         return os.getpid() != self._pid
 
-    def send(self, kind: Kind, payload: bytes = b"", *, after: bytes = b"") -> None:
-        """Send a message. `after` is an encoded message to send first, in the same system call."""
+    def send(self, kind: Kind, payload: bytes = b"", *, preceded_by: bytes = b"") -> None:
+        """Send a message. `preceded_by` is an encoded message to send first, in the same system call."""
         if not self.is_in_fork:
             with self._lock:
-                self._channel.sendall(after + ChannelMessage(kind, payload).encode())
+                self._channel.sendall(preceded_by + ChannelMessage(kind, payload).encode())
 
     @contextmanager
     def guard_connection_wait(self) -> Iterator[Callable[[], None]]:
@@ -312,10 +312,10 @@ class CallServer:
             self._is_retiring |= not self._is_reused or self._is_worn_out()
             if self._is_retiring:
                 hosting.release_thread()
-                self._worker.send(Kind.RETIRING, after=result)
+                self._worker.send(Kind.RETIRING, preceded_by=result)
                 return
             has_logged = self._logs.mark_end_of_call()
-            self._worker.send(Kind.READY, bytes(has_logged), after=result)
+            self._worker.send(Kind.READY, bytes(has_logged), preceded_by=result)
             hosting.clean_up(call.run)
         self._ignore_stop_signals()  # A handler that this call has left must not cut off the next one.
         sys.stdout.flush()

@@ -328,21 +328,21 @@ class Numbering:
                 scope.wait_fors[frame] = branch
         return branch
 
-    def _resume_task(self, caller: Branch, kind: str, starting: str | None) -> Branch | None:
+    def _resume_task(self, caller: Branch, kind: str, subtask_kind: str | None) -> Branch | None:
         """Recreate the call sequence of an `asyncio.wait_for()` that Python 3.11 ran as a separate task.
 
         Newer versions start no task there, but must still replay its calls. Return its `Branch` if the
         history shows the following, or else None:
 
         * The calling branch, `caller`, next started a task for the function named `kind`.
-        * That task started a subtask for the function named `starting`, if one is given.
+        * That task started a subtask for the function named `subtask_kind`, if one is given.
         """
         recorded = self._recorded
         name = recorded.find_next_task(caller) or ""
         stem, _, index = name.rpartition(".")
         if stem != f"{caller.name}/{kind}" or not recorded.comes_next(name, caller):
             return None
-        if starting is not None and not recorded.has_task(name, starting):
+        if subtask_kind is not None and not recorded.has_task(name, subtask_kind):
             return None
         caller.kinds[kind] = int(index) - 1  # The recorded index also counts tasks that made no calls.
         self.branches[name] = caller.create_child(kind)
