@@ -42,11 +42,7 @@ class Wakeup:
 
 
 class StopRequests:
-    """Records requests to stop the worker, whether they come from OS signals or from `stop()` and `force()`.
-
-    Signals are recorded as soon as `install()` is called, even if the worker hasn't started yet. That call
-    has an effect only on the main thread.
-    """
+    """Records requests to stop the worker, from OS signals or from `stop()` and `force()`."""
 
     def __init__(self) -> None:
         self.wakeup = Wakeup()
@@ -79,21 +75,18 @@ class StopRequests:
         undo.callback(signal.set_wakeup_fd, previous_fd)
 
     def _count(self, arrivals: socket.socket) -> None:
-        """Count the stop signals on a background thread, and force the worker to stop at the second one.
-
-        The signal handler can miss one, because Python calls it only once for all the signals that arrive
-        while native code holds the GIL. The socket `arrivals` receives a byte for every signal. Each byte
-        also wakes the main thread, so that it runs the handler.
-        """
+        """Count the stop signals on a background thread, and force the worker to stop at the second one."""
         stops = 0
         with arrivals:
             arrivals.setblocking(True)  # The project may have set a default timeout.
+            # The socket gets a byte for every signal. The handler can miss one, because Python calls it only
+            # once for all that arrive while native code holds the GIL.
             while number := arrivals.recv(1):
                 if number[0] in STOP_SIGNALS:
                     stops += 1
                 if stops > 1:
                     self.force()
-                self.wakeup.set()
+                self.wakeup.set()  # Let the main thread run the handler.
 
     def restore(self) -> None:
         if self._installed is not None:

@@ -1,8 +1,7 @@
 """Checks the database before a worker starts: its configuration, its migrations and its free connections.
 
-A worker can make do with fewer connections than it has threads. The heartbeat and poller threads connect
-first, and the runs share whatever is left. While a run is waiting for a connection, the listener and
-maintenance threads close theirs, and so does each run that ends.
+A worker can start with fewer connections than threads. Its heartbeat and poller connect first, and the other
+threads take turns with the rest.
 """
 
 from __future__ import annotations

@@ -255,19 +255,15 @@ class ProcessSupervisor:
         changes: CodeChanges | None = None,
         heartbeat_file: Path | None = None,
     ) -> None:
-        """Prepare one child process for each command, without starting any.
-
-        Passing `changes` enables auto-reloading: a code change restarts all children, and a child that exits
-        with an error isn't replaced until the next change. With auto-reloading and just one child, that child
-        also reads from the terminal, so that debuggers work.
-        """
+        """Prepare one child process for each command. Pass `changes` to restart them when code changes."""
+        # With auto-reloading, a single child reads from the terminal, so that debuggers work.
         has_terminal = changes is not None and len(commands) == 1 and os.name == "posix" and os.isatty(0)
         self.children = [ChildProcess(command, has_terminal=has_terminal) for command in commands]
         self._numbers = {child: number for number, child in enumerate(self.children, 1)}
         self.requests = requests
         self.shutdown_timeout = shutdown_timeout
         self.burst = burst
-        self.changes = changes
+        self.changes = changes  # If set, a child that fails isn't replaced until the code changes.
         self.heartbeat_file = heartbeat_file
         self._has_failed = False
 

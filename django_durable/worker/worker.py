@@ -289,14 +289,10 @@ class WorkerThreads:
         self.maintenance_timer.wake()
 
     def _expect_timer(self, seconds: float = 0.0) -> None:
-        """Wake the maintenance thread within `seconds`, because a run's delay or timeout expires by then.
-
-        If this worker is about to exit or has maintenance turned off, also notify the other workers, so that
-        one of them handles the run.
-        """
+        """Wake the maintenance thread within `seconds`, when a run's delay or timeout expires."""
         self.maintenance_timer.wake_by(time.monotonic() + seconds)
         if self._is_closing or self.slots.is_spent or not self.options.maintains:
-            notify_workers(self.using)
+            notify_workers(self.using)  # Another worker has to handle the run.
 
     def _claimed(self, runs: list[Run]) -> None:
         timeouts = [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]
@@ -370,12 +366,7 @@ class Burst:
         self._claimed = 0  # the number of claimed runs when they were requested
 
     def check(self) -> bool:
-        """Return whether a worker with `--burst` has run out of work. Call this repeatedly.
-
-        Once the worker is idle, successive calls request a maintenance pass, which may enqueue runs, and then
-        a poll of all queues. Return True if that poll finds nothing. If the worker claims a run in the
-        meantime, start over, because that run may have enqueued others.
-        """
+        """Return whether a worker with `--burst` has run out of work. Call this repeatedly."""
         threads = self.threads
         timer = threads.maintenance_timer
         # Keep these three reads in order, because each catches what the previous one missed.
@@ -383,9 +374,10 @@ class Burst:
         claimed = threads.slots.active.totals.get("claimed", 0)
         is_busy = not threads.is_drained or time.monotonic() < threads.short_sleeps_end_at
         if is_busy or threads.has_housekeeping or claimed != self._claimed:
-            self._forget_polls()
+            self._forget_polls()  # Start over, because more runs may have been enqueued.
             self._claimed = claimed
         elif self._queue_poll is None:
+            # Maintenance may enqueue runs, so let it finish before polling all queues.
             if self._timer_poll is None:
                 self._timer_poll = timer.request_poll() if threads.options.maintains else 0
             if timer.last_idle_poll >= self._timer_poll:
@@ -405,10 +397,6 @@ class Worker:
 
     On stopping, it gives the active runs time to finish, and returns the unfinished ones to their queues. A
     second stop signal cuts that wait short.
-
-    Python can't kill a stuck thread. So if `has_own_process` is true, a stuck worker exits with an error in
-    order to be replaced. It is stuck if all its slots have hung for the shutdown timeout, or if a background
-    thread has hung for a lease period.
     """
 
     def __init__(
@@ -454,6 +442,7 @@ class Worker:
         stuck_since = self.threads.ownership.stuck_since
         has_no_slots = time.monotonic() - (stuck_since or math.inf) >= options.shutdown_timeout
         if self.has_own_process and (has_no_slots or self.threads.watchdog.hung):
+            # Python can't kill a stuck thread, so exit with an error in order to be replaced.
             self.is_stuck = True
             logger.critical(STUCK, extra={"event": "stuck_exit"})
             if has_no_slots:  # Otherwise the watchdog has logged them.

@@ -40,19 +40,14 @@ after_bodies: list[Callable[[WorkflowContext, BaseException | None], None]] = []
 
 
 class Body:
-    """Calls a workflow function once, with the run's arguments and context.
-
-    The context is restored before the arguments are decoded, because they may refer to a tenant's rows. An
-    exception from decoding is saved in `argument_error`, so that it isn't mistaken for one that the workflow
-    function raised.
-    """
+    """Calls a workflow function once, with the run's arguments and context."""
 
     __slots__ = ("_delay", "_token", "argument_error", "context", "declaration")
 
     def __init__(self, context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
         self.context = context
         self.declaration = declaration
-        self.argument_error: BaseException | None = None
+        self.argument_error: BaseException | None = None  # raised by decoding, not by the function
         self._delay: tuple[BaseException, float | None] | None = None  # an error and its retry delay
 
     def call(self) -> Any:
@@ -64,7 +59,7 @@ class Body:
         run = self.context.run
         thread_id = threading.get_ident()
         with self, running_workflow(context), restored(run.headers, run.id):
-            args, kwargs = self._decode()
+            args, kwargs = self._decode()  # This needs the context: arguments may refer to a tenant's rows.
             sync_bodies[thread_id] = run
             hosting.show_left_loop()
             try:

@@ -39,8 +39,7 @@ def is_owned() -> bool:
 def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
     """Return whether raising `error` would repeat the current step without counting as a failed attempt.
 
-    That is the case if an outage or a deploy has caused the error. Pass `after_outage=False` for a step that
-    must not run again after an outage, and records it as a failure instead.
+    That applies to errors caused by a deploy and, unless `after_outage` is False, by an outage.
     """
     context = get_run_context()
     remember_outage(error, context.using)  # A later blame() of this error must reach the same verdict.

@@ -129,11 +129,7 @@ def _comes_from_deploy(error: BaseException, run: Run) -> bool:
 
 
 def find_mismatch(error: BaseException, run: Run, fit: Fit, *, is_from_history: bool) -> Exception | None:
-    """Return an exception to raise instead of `error` if the code seems to have changed since the run began.
-
-    That is the case if a replay fails at a point that the run has passed before, or if the class of a
-    recorded error no longer exists. Otherwise return None.
-    """
+    """If `error` suggests that the code changed after the run began, return an exception that says so."""
     if not isinstance(error, Exception) or is_row_missing(error):
         return None
     if is_from_history and is_class_missing(error):
@@ -142,6 +138,7 @@ def find_mismatch(error: BaseException, run: Run, fit: Fit, *, is_from_history: 
     if workflows.get(run.name).may_do_without_steps:  # A task needn't be deterministic.
         return None
     is_from_group = any(isinstance(each, BaseExceptionGroup) for each in walk_causes(error))
+    # With unchanged code, a replay wouldn't fail at a point that the run has passed before.
     row = fit.find_later_call(is_from_group=is_from_group)
     return None if row is None else exceptions.ReplayFailed(run.id, row.step, row.name, error)
 
@@ -153,37 +150,26 @@ def is_row_missing(error: BaseException) -> bool:
 
 
 def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail: bool = False) -> bool:
-    """Return whether a run that is incompatible with the deployed code should wait for a fix, not fail.
-
-    It always waits if failing could undo any of its steps or those of an ancestor. Otherwise it waits unless:
-
-    * The caller allows it to fail, with `may_fail=True`.
-    * Its steps or arguments don't match the code, which may just mean that the workflow isn't deterministic.
-    """
+    """Return whether to postpone a run that is incompatible with the deployed code, rather than fail it."""
+    # Mismatched steps or arguments may just mean that the workflow isn't deterministic.
     if may_fail or isinstance(error, exceptions.UnexpectedStep | exceptions.ArgumentMismatch):
-        return _has_undos(run.id, using)
+        return _has_undos(run.id, using)  # A bad deploy must not cause steps to be undone.
     return True
 
 
 def check_awaited_error(error: BaseException | None, awaited: str, run: Run, using: str) -> None:
-    """Re-raise an awaited run's `error` if a bad deploy caused it and failing `run` could undo steps.
-
-    `run` is the waiting run, and the steps may also belong to its ancestors. An error that is raised here,
-    before it is recorded, postpones `run` instead of failing it. `run` gets the result once the awaited run
-    has been retried.
-    """
+    """Postpone `run` if a bad deploy has failed the run that it awaits, so that no steps are undone."""
     if error is not None and is_deploy_error(error, run) and _has_undos(run.id, using):
         error.add_note(RETRY_AWAITED.format(awaited))
+        # Raising the error before it is recorded postpones the waiting run instead of failing it. That run
+        # gets the result once the awaited one has been retried.
         raise error
 
 
 def _was_stopped_with_worker(error: BaseException, stopping: threading.Event) -> bool:
-    """Return whether the error comes from a subprocess that failed while the worker is shutting down.
-
-    Any exit code counts, because a program that handles SIGTERM can choose its own. If the subprocess was
-    killed, wait up to SIGNAL_DELAY for `stopping`, because the worker may notice the same signal later.
-    """
+    """Return whether the error comes from a subprocess that failed while the worker is shutting down."""
     for each in walk_causes(error):
+        # Any exit code counts, because a program that handles SIGTERM can choose its own.
         if isinstance(each, BrokenExecutor | CalledProcessError):
             has_died = isinstance(each, BrokenExecutor) or each.returncode in TERMINATED
             return stopping.wait(SIGNAL_DELAY if has_died else 0)
@@ -191,11 +177,9 @@ def _was_stopped_with_worker(error: BaseException, stopping: threading.Event) ->
 
 
 def _list_causes(error: BaseException) -> list[BaseException]:
-    """Return `error` and the exceptions that led to it, to check whether an outage or a deploy caused it.
-
-    The chain isn't followed beyond Fail, Cancel or Snooze, which user code raises on purpose. Nor is it
-    followed beyond an exception stored in a checkpoint, which was checked when it was first raised.
-    """
+    """Return `error` and the exceptions that led to it, to check whether an outage or a deploy caused it."""
+    # Stop at Fail, Cancel and Snooze, which are raised on purpose, and at a recorded exception, which was
+    # checked when it was first raised.
     causes = walk_causes(error, lambda each: isinstance(each, exceptions.ControlFlow) or is_recorded(each))
     return [
         each for each in causes if each is error or not is_recorded(each) or REPORTED_OUTAGE in vars(each)

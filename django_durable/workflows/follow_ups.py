@@ -47,12 +47,7 @@ def is_outdated(context: WorkflowContext, declaration: WorkflowDeclaration) -> b
 
 
 def bring_up_to_date(context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
-    """Update a stored run to match the current `on_failure` option and serializer.
-
-    If the run was enqueued without its workflow's failure handler, add the handler. If the run is itself an
-    undo or a failure handler, and its arguments were stored before the project had a custom serializer,
-    serialize them again.
-    """
+    """Update a stored run to match the current `on_failure` option and serializer."""
     if _lacks_handler(context, declaration):
         add_headers(context, build_handler_headers(declaration.on_failure, context.run.queue))
     if _has_old_serializer(context):
@@ -100,14 +95,9 @@ def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclarati
 
 
 def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call: Call) -> str:
-    """Return a hash of a step call's idempotency key and arguments, so that a repeat stores no second undo.
-
-    The arguments are included because a retried run may pass different ones, and that call needs its own
-    undo.
-
-    If the call already has an `Undo` row, return that row's hash.
-    """
+    """Return a hash that identifies a step call, so that its undo is stored only once."""
     try:
+        # A retried run may pass different arguments, and that call needs its own undo.
         fingerprints = list(iter_fingerprints(step.name, key, dump_call(call)))
     except NotSerializable:  # Only the project's serializer can encode the arguments.
         return key
@@ -126,11 +116,7 @@ def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call
 
 
 def build_owner_mark(context: WorkflowContext) -> str:
-    """Return a JSON marker that names this run, to store with the checkpoint of an undoable step.
-
-    `check_not_copied()` uses it to detect a checkpoint that was copied from another run, which may undo the
-    step.
-    """
+    """Return JSON that marks a step's checkpoint as this run's, so that copies of it can be detected."""
     return json.dumps({"undone_with": context.run.id})
 
 
@@ -146,15 +132,12 @@ def check_not_copied(context: WorkflowContext, recorded: StoredCheckpoint) -> No
 
 
 def undo_steps(run: Handle) -> None:
-    """Call the `undo=` functions of the steps of `run`, starting with the latest step.
-
-    This is a built-in workflow, which runs separately from `run`. It reads the list of functions (the `Undo`
-    rows) outside a step. Every replay still gets the same list, because `run` can no longer be restarted.
-    """
+    """The built-in workflow that calls the `undo=` functions of a run's steps, latest step first."""
     context = required(UNDO_WORKFLOW)
     # The id alone could belong to a new run, if the one that this run follows has been deleted.
     undos = Undo.objects.using(context.using).filter(workflow_id=run.id).order_by("-id")
     undos = undos.filter(workflow__headers__contains={FOLLOW_UPS_HEADER: [context.run.id]})
+    # This query needs no step. `run` can no longer be restarted, so every replay gets the same rows.
     found = retry_on_outage(lambda: list(undos), context.using)
     if not found:
         raise Fail(f"Cannot undo the steps of run {run.id!r}: it has been deleted, or this run is a copy.")

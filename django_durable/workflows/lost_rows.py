@@ -1,10 +1,7 @@
 """Remembers which model instances in a run's arguments were already deleted when the run started.
 
-Any use of such an argument raises ReferenceLost, in every replay. If a row is deleted later, its primary key
-stays readable, so that the run can still be replayed.
-
-The missing rows, if any, are listed in the run's headers. They are identified by their position among the
-model arguments, because the arguments may be encrypted.
+Using such an argument raises ReferenceLost in every replay. An instance that is deleted after the start keeps
+its primary key, so that the run can still be replayed.
 """
 
 from __future__ import annotations
@@ -36,5 +33,6 @@ def mark_lost_rows(context: WorkflowContext, references: Sequence[Reference]) ->
                 if not has_started:
                     lost = missing
                     add_headers(context, {LOST_ROWS_HEADER: {round_key: lost}})
+    # The header identifies the instances by position, because the arguments may be encrypted.
     for position in set(lost).intersection(range(len(references))):
         forget_key(references[position])

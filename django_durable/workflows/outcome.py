@@ -96,11 +96,7 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
 
 
 def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
-    """Find out what caused the workflow function's error, and return the run's outcome.
-
-    After an outage, wait and return None, so that the function is called again. If the function keeps causing
-    the outage itself, treat that as an ordinary failure.
-    """
+    """Return the run's outcome after its workflow function has raised, or None to call the function again."""
     context = body.context
     run = body.context.run
     is_in_arguments = error is body.argument_error
@@ -111,7 +107,7 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
         try:
             with running_workflow(context):  # A wait for a connection is then reported, and ends at a cancel.
                 is_repeated = drive(None, wait_to_repeat(context, verdict, context.lost_connections))
-            if is_repeated:
+            if is_repeated:  # False if the function keeps causing the outage itself
                 return None
         except exceptions.DeadlinePassed as passed:
             error = passed
@@ -128,11 +124,7 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
 
 
 def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_in_arguments: bool) -> Failed:
-    """Defer or fail a run that is incompatible with the deployed code.
-
-    To defer it, which is the usual case, re-raise `error`. Return `Failed` if `must_wait_for_deploy()`
-    decides against waiting for another deploy.
-    """
+    """Handle an error caused by a deploy: re-raise it to postpone the run, or return `Failed`."""
     run = context.run
     origin = context.get_failure_origin(error)
     # Another program may have enqueued the run with JSON that no code can read.
@@ -226,20 +218,16 @@ def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: float) -
 
 
 class Deferrals:
-    """Staggers the delays of runs that this worker can't execute, so that they don't all return at once.
+    """Staggers the delays of runs that this worker puts back because it can't execute them.
 
-    Such runs keep their positions, which may be at the front of the queue. With thousands of them, a worker
-    would otherwise do nothing but claim them and put them back.
-
-    If many belong to one unknown workflow, the worker stops claiming that workflow for a while, so that they
-    don't delay the runs behind them.
+    Otherwise, thousands of them at the front of a queue would keep the worker from reaching any other run.
     """
 
     def __init__(self) -> None:
         self._last = 0.0  # when the last deferred run is due, at a steady rate
         self._lock = threading.Lock()
         self._unknown: defaultdict[str, set[str]] = defaultdict(set)  # run ids by workflow name
-        self._skipped: tuple[str, ...] = ()
+        self._skipped: tuple[str, ...] = ()  # unknown workflows with so many runs that none are claimed
         self._forget_at = 0.0
 
     def skipped_names(self, now: float) -> tuple[str, ...]:

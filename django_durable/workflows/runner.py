@@ -70,8 +70,6 @@ class Execution:
     """One execution of a run, from when a worker claims it until its outcome is written.
 
     Use it as a context manager around the workflow function, so that `stop()` can interrupt that function.
-    `on_written(execution, was_owned)` is called at the end. `was_owned` is False if the outcome wasn't stored
-    because this worker had lost the run.
     """
 
     outcome: Outcome  # set when the body has ended
@@ -131,11 +129,7 @@ class Execution:
                 task.get_loop().call_soon_threadsafe(self._cancel)
 
     def end(self, crash: BaseException | None = None) -> None:
-        """Record how long the worker spent on the run.
-
-        If an unexpected exception left the run without an outcome, pass it as `crash` to report it to the
-        logs and metrics. Normal outcomes are reported later, by `written()`.
-        """
+        """Record how long the run executed, and report `crash` if an unexpected exception ended it."""
         self.last_context = None
         if self.started_at is not None:
             self._seconds = time.monotonic() - self.started_at
@@ -145,10 +139,9 @@ class Execution:
             self._report(None, crash)
 
     def written(self, was_owned: bool) -> None:
-        """Call `on_written` and report the outcome to the logs and metrics, after the attempt to store it.
+        """Call `on_written`, and report the run's outcome to the logs and metrics.
 
         `was_owned` is False if the outcome wasn't stored because this worker had lost the run.
-        `NoLongerOwned` is then reported instead.
         """
         try:
             self._on_written(self, was_owned)
@@ -255,14 +248,7 @@ class Runner:
         return None
 
     def _call(self, execution: Execution) -> Outcome:
-        """Call the workflow function, and return the run's outcome.
-
-        The function is replayed on the spot in three cases:
-
-        * An outage interrupted it.
-        * Its wait ended before the run could be suspended.
-        * Its child runs were rejected because their ids already exist.
-        """
+        """Call the workflow function, repeatedly if necessary, and return the run's outcome."""
         declaration = workflows.get(execution.run.name)
         forget_losses(self.using)
         if declaration.is_async:
@@ -287,6 +273,8 @@ class Runner:
                 outcome = conclude(body, value)
             if outcome is not None:
                 return outcome
+            # Replay at once: an outage interrupted the function, its wait ended before the run could be
+            # suspended, or its children were rejected because their ids already exist.
             history = self._read_history(execution.run)
         return NoLongerOwned()
 

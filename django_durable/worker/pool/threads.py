@@ -76,10 +76,8 @@ class ThreadPool(Generic[T]):
 
     @property
     def absent(self) -> int:
-        """The number of threads that temporarily don't count toward `size`, because they are blocked.
-
-        Each is waiting either for a lock or another task, or for room to rejoin the pool afterwards.
-        """
+        """The number of waiting threads that temporarily don't count toward the pool's `size`."""
+        # Threads that wait for a lock or a task, and those that wait to rejoin the pool afterwards.
         return self.aside + len(self._returning)
 
     def add(self, *items: T) -> bool:
@@ -112,14 +110,10 @@ class ThreadPool(Generic[T]):
 
     @contextmanager
     def step_aside(self) -> Iterator[None]:
-        """Let the pool use one more thread while the calling thread waits for a lock inside the block.
-
-        The calling thread closes its database connections first. Do nothing if its run depends on one of
-        them, or if too many threads are already waiting.
-        """
+        """If possible, let another thread replace this one while the block waits for a lock."""
         can_leave = False
         if self.aside < locks.MAX_BLOCKED:
-            can_leave = close_spare_connections()
+            can_leave = close_spare_connections()  # False if the run depends on one of them
         if not can_leave:
             yield
             return
@@ -140,11 +134,7 @@ class ThreadPool(Generic[T]):
         self._on_step_aside()
 
     def take_place(self, timeout: float | None = None) -> None:
-        """Count the calling thread toward the pool's size again. This undoes `leave_place()`.
-
-        If the pool is full, wait up to `timeout` seconds for room. After that, continue anyway, and let the
-        pool exceed its size until another thread finishes its item.
-        """
+        """Rejoin the pool after `leave_place()`, waiting up to `timeout` seconds for room."""
         granted = threading.Lock()
         with self._lock:
             has_place = self._count_free_places() > 0 or not self._is_open
@@ -156,6 +146,7 @@ class ThreadPool(Generic[T]):
             self.aside -= 1
         is_granted = granted.acquire(timeout=-1 if timeout is None else timeout)
         if not is_granted:
+            # Continue anyway. The pool exceeds its size until another thread finishes its item.
             with self._lock:
                 if granted in self._returning:
                     self._returning.remove(granted)
@@ -167,11 +158,7 @@ class ThreadPool(Generic[T]):
         return bool(self._returning) or self._count_free_places() < 0
 
     def _fill_place(self) -> None:
-        """Let another thread work, now that one has exited or has stopped counting toward the pool's size.
-
-        Resume a thread that is waiting to rejoin the pool, if there is one. Then, if items are queued, try to
-        wake or start a thread for them.
-        """
+        """Resume, wake or start another thread, now that the pool has room for one."""
         with self._lock:
             if self._returning and self._count_free_places() > 0:
                 self._returning.popleft().release()

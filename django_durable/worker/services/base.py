@@ -144,15 +144,8 @@ class ServiceTimer:
 class ServiceThread:
     """A background thread, with its own database connection, that calls each service's `tick()` when due.
 
-    `start()` and `stop()` may be called in any order, any number of times.
-
-    If `tick()` raises an exception, it is retried after a back-off, on a new connection if the old one was
-    lost. Each kind of error is logged once.
-
-    Two options apply when the database has no free connections:
-
-    * `shares_connection`: close this thread's connection while it sleeps, so that a run can connect.
-    * `needs_connection`: ask the other threads to close theirs when this one can't connect.
+    A `tick()` that fails is retried after a back-off, and each kind of error is logged once. `start()` and
+    `stop()` may be called in any order, any number of times.
     """
 
     def __init__(
@@ -178,7 +171,9 @@ class ServiceThread:
             service.wake_by = wake
         self._outages = outages or OutageLog()
         self._interrupt = interrupt
+        # Whether to disconnect while sleeping if a run is waiting for a connection.
         self._shares_connection = shares_connection
+        # Whether to ask other threads to disconnect if the database has no connection left for this one.
         self._needs_connection = needs_connection
         self._request: ExitStack | None = None
         self._on_outage = on_outage

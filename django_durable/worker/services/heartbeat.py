@@ -134,13 +134,11 @@ class Heartbeat(Service):
         return executor
 
     def renew_if_disconnected(self) -> None:
-        """Renew the lease from the calling thread if the heartbeat thread has lost its database connection.
-
-        This renewal lets the worker keep its current runs, but not go on claiming new ones. That is because
-        only the heartbeat thread would notice if a run were cancelled.
-        """
+        """Renew the lease from the calling thread if the heartbeat thread has lost its connection."""
         executor = self._executor
         if self._met_outage and executor is not None and self.can_write():
+            # This keeps the current runs. It doesn't let the worker go on claiming, because only the
+            # heartbeat thread would notice a cancellation.
             self._renew(executor)
 
     def touch_file(self) -> None:

@@ -43,11 +43,7 @@ logger = logging.getLogger("django_durable.worker")
 class Listener(Service):
     """Listens for PostgreSQL notifications, so that the worker learns of new work without polling.
 
-    It calls `on_notification(subject)`, where the subject says what to check, such as a queue or the timers.
-    Whenever notifications may have been missed, the subject is ANYTHING. That happens on connecting, and both
-    during and just after a burst, when senders throttle their notifications.
-
-    The listener sends itself test notifications to verify that delivery works.
+    It calls `on_notification()` with what to check, such as a queue.
     """
 
     name = "listener"
@@ -99,6 +95,7 @@ class Listener(Service):
         until_repeat = self._repeat_at - time.monotonic()
         if until_repeat <= 0:
             self._repeat_at = math.inf
+            # Senders may have dropped notifications since the last one, so check everything.
             self.on_notification(notifications.ANYTHING)
             return 0.0
         has_notifications = bool(self._received)
@@ -122,6 +119,7 @@ class Listener(Service):
         # A burst may be in progress, or may have just ended.
         self._throttle.take(notifications.PER_SECOND)
         self._repeat_at = time.monotonic() + notifications.MAX_SILENCE
+        # Notifications may have been missed while disconnected.
         self.on_notification(notifications.ANYTHING)
         if self.is_listening:
             return 0.0

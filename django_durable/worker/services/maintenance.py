@@ -45,22 +45,16 @@ class DueTimes(NamedTuple):
 
 
 class TurnCursor:
-    """Remembers where to resume the search for changed `Turn` rows, so that it doesn't rescan old changes.
-
-    `Turn` rows track runs that must execute one at a time, as with `ordered=True`. When a row changes, the
-    next of those runs may be able to start.
-
-    The changes are numbered by a sequence. The cursor stays COMMIT_MARGIN seconds behind that sequence, so
-    that it doesn't pass a change that is about to commit.
-    """
+    """Remembers where to resume the search for runs whose turn has come, as with `ordered=True`."""
 
     def __init__(self) -> None:
-        self.first_change = 0
+        self.first_change = 0  # A sequence numbers the changes to `Turn` rows.
         self._committed = 0  # The changes up to this number have had time to commit.
         self._last_drawn = 0
         self._drawn_at = -math.inf
 
     def advance(self, first_found: int | None, last_drawn: int, read_at: float) -> None:
+        # Stay COMMIT_MARGIN seconds behind the sequence, so as not to skip a change that is about to commit.
         if not self._last_drawn or read_at >= self._drawn_at + COMMIT_MARGIN:
             self._committed = self._last_drawn or last_drawn
             self._last_drawn = last_drawn

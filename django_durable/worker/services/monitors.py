@@ -343,9 +343,7 @@ class Watchdog:
 class LeaveFrozenServer(Service):
     """After a failover, closes the worker's remaining connections to the server that stopped answering.
 
-    It acts once `Watchdog` has cut a service thread's stuck connection, and reconnecting has reached a
-    different server. The watchdog can't cut the connections of runs itself, because a step's query may take
-    any time. The affected runs continue as after any other outage.
+    A timeout can't do this, because a step's query may take any length of time.
     """
 
     name = "failover"
@@ -372,6 +370,7 @@ class LeaveFrozenServer(Service):
         cut_at = self._cut_at
         self._cut_at = None
         if cut_at is not None and self._server != former:
+            # `Watchdog` closed a stuck connection, and reconnecting has reached a different server.
             self._cut_older_than(cut_at)
             process_pool.report_failover(self.using, cut_at)
         return self.lease

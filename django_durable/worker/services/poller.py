@@ -99,11 +99,7 @@ class CommittedClaim(NamedTuple):
 
 
 class Poller:
-    """Finds the queues that have work, claims runs for the free slots, and starts them.
-
-    It runs on the thread of the worker's loop, and calls `wake` to wake that thread when another one reports
-    new work or a free slot.
-    """
+    """Finds the queues that have work, claims runs for the free slots, and starts them."""
 
     def __init__(
         self,
@@ -120,7 +116,7 @@ class Poller:
         self.slots = slots
         self.writer = writer
         self.heartbeat = heartbeat
-        self.wake = wake
+        self.wake = wake  # wakes the thread of the worker's loop, on which the poller runs
         self.on_claimed = on_claimed
         self.may_begin = may_begin
         self.notifier = CapacityNotifier(served_queues.using)
@@ -168,12 +164,9 @@ class Poller:
         return 0.0 if self.has_backlog else self.until_next_poll
 
     def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
-        """Choose which queue to claim runs from, and how many. Return a `NextClaim`, or None for no claim.
+        """Plan the next claim: which queue to take runs from, and how many. Return None for no claim.
 
         `ahead` is the number of runs to prefetch beyond the free slots.
-
-        The claim normally shares a transaction with the next batch of writes. Pass `is_alone=True` if there
-        is no such batch. A claim is then returned only if it can prefetch runs.
         """
         executor = self.executor
         states = self._queues.values()
@@ -197,7 +190,7 @@ class Poller:
             ended[queue] and claimer.hints[queue].needs_plan and not self.slots.has_only_async_runs(queue)
         )
         claim = NextClaim(claimer, state, count_slots(), ahead, count_slots)
-        if is_alone:
+        if is_alone:  # There is no batch of writes whose transaction the claim could share.
             return claim if ahead else None
         has_room = claim.slots or ahead or expects_slots
         return claim if has_room and claimer.can_share(queue) else None
@@ -223,14 +216,11 @@ class Poller:
             self.wake()
 
     def expect_work(self, queue: str, ready: int = 0) -> None:
-        """Note that this worker's own batch of writes enqueues or wakes runs in `queue`.
-
-        The writer calls this twice, on the poller's thread. The call before the batch is sent lets the poller
-        claim those runs in the same transaction. The call after the commit passes the number of runs as
-        `ready`. If this worker doesn't claim that many right away, it notifies the other workers.
-        """
+        """Tell the poller that this worker is itself enqueuing or waking runs in `queue`."""
+        # The writer calls this on the poller's thread: before a batch, so that its transaction can claim the
+        # runs, and after the commit, with their number as `ready`.
         for _ in range(ready):
-            self.notifier.queue_freed(queue)
+            self.notifier.queue_freed(queue)  # Other workers are told of any that this one doesn't claim.
         state = self._queues.get(queue)
         if state is not None and self._claimer is not None:
             state.has_backlog = True
@@ -259,10 +249,7 @@ class Poller:
                 self.wake()
 
     def run_suspended(self, queue: str, until: datetime | None = None) -> None:
-        """Schedule a poll of the queue for `until`, when a suspended run wakes.
-
-        If that time is unknown or more than LEARN_WAKES seconds away, poll after that many seconds instead.
-        """
+        """Schedule a poll of the queue, so that a run that was just suspended resumes on time."""
         state = self._queues.get(queue)
         instant = time.monotonic() + LEARN_WAKES
         if until is not None:
@@ -393,17 +380,10 @@ class Poller:
         return claimer
 
     def _take_notifications(self, claimer: Claimer) -> None:
-        """Schedule a claim or a poll for each pending notification of new work.
-
-        A notification that names a queue normally leads straight to a claim. Any other leads to a poll of all
-        queues.
-
-        If the worker has just looked for work and found none, it backs off first (see `Cooldown`). It then
-        polls an idle queue before claiming from it.
-        """
+        """Schedule a claim or a poll for each pending notification of new work."""
         while self._notified:
             queue = self._notified.pop()
-            instant = self._cooldown.ends_at
+            instant = self._cooldown.ends_at  # in the future if the worker has just found no work
             for name, state in self._queues.items():
                 if name == queue and (state.has_backlog or instant <= time.monotonic()):
                     state.start_claiming()
@@ -474,10 +454,8 @@ class Poller:
         return Counter(each.run.queue for each, phase in executions.items() if "ended" in phase)
 
     def _count_slots(self, state: QueueState, sharers: int, ended: int = 0) -> int:
-        """Return this queue's share of the free slots. `sharers` is the number of queues that share them.
-
-        `ended` is the number of this queue's finished runs whose outcomes will be committed with the claim.
-        """
+        """Return how many free slots this queue gets when they are divided among `sharers` queues."""
+        # `ended` counts this queue's finished runs whose outcomes will be committed with the claim.
         share = math.ceil(self.slots.capacity(state.queue.name, ended) / sharers)
         if (limit := state.queue.worker_concurrency) is not None:
             share = min(share, limit - self.slots.active.in_queue(state.queue.name) + ended)

@@ -1,8 +1,6 @@
 """Resumes stray runs: those that the database assigns to this worker, although it isn't executing them.
 
-A run becomes a stray if its claim commits but the response never reaches the worker. A database failover can
-also leave strays: it may lose a run's outcome, or lose some of the run's records, in which case the claim is
-revoked.
+Strays arise when the response to a claim is lost, or when a database failover loses a run's latest writes.
 """
 
 from __future__ import annotations
@@ -25,11 +23,9 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class AdoptStrayRuns(Service):
-    """Finds and executes the runs that the database assigns to this worker but that it isn't executing.
+    """A service that resumes runs which this worker owns in the database but isn't executing.
 
-    It searches after `search_soon()` is called, and also once per lease period, because a failover behind a
-    connection pooler can go unnoticed. It must run on the poller's thread. Otherwise it could find runs that
-    the poller has just claimed and is about to start.
+    It must share the poller's thread, or it could find runs that the poller is about to start.
     """
 
     name = "stray runs"
@@ -72,6 +68,7 @@ class AdoptStrayRuns(Service):
         if runs:
             logger.warning(FOUND, len(runs), extra={"event": "strays_found", "runs": len(runs)})
             self.start(runs)
+        # Keep searching once per lease period, because a failover behind a pooler can go unnoticed.
         self._pause = min(self._pause * 2, self.lease)
         return self._pause
 

@@ -1,9 +1,6 @@
 """Decides which queues a worker polls, and when.
 
-Each queue is polled at a regular interval. `QueueState.poll_by()` brings its next poll forward when work is
-expected sooner: a sleeping run will wake, a rate limit will allow another start, another worker will release
-a lock, or a general notification has arrived. A notification for a specific queue needs no poll, because the
-worker claims from that queue directly.
+Each queue is polled at a regular interval, or sooner if work is expected, as when a sleeping run is due.
 """
 
 from __future__ import annotations
@@ -38,11 +35,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Cooldown:
-    """A back-off that keeps a worker from querying for every notification when others take the work first.
-
-    After a search that finds no work, the worker doesn't react to another notification until `ends_at`. The
-    pause doubles with each such search. The first notification after a quiet period is answered at once.
-    """
+    """A growing pause before a worker reacts to notifications, while other workers keep taking the work."""
 
     def __init__(self) -> None:
         self.ends_at = -math.inf
@@ -58,15 +51,7 @@ class Cooldown:
 
 
 class ExtraPolls:
-    """Schedules a few extra polls after each claim, to find new runs whose notifications were dropped.
-
-    The interval between the polls doubles each time. The first is long enough for several runs to be
-    enqueued.
-
-    If a claim found only one run, the application may be waiting for each result before it enqueues the next
-    run. In that case, the series starts over when the run ends. Its first interval is then about half the
-    time that the worker had waited for that run.
-    """
+    """Schedules a few extra polls after each claim, to find new runs whose notifications were dropped."""
 
     def __init__(self) -> None:
         self._since = -math.inf
@@ -77,18 +62,16 @@ class ExtraPolls:
         now = time.monotonic()
         pause = min(max((began - self._since) / 2, SHORTEST_PAUSE), SOON)
         self._since = now
-        self._first_pause = SOON
+        self._first_pause = SOON  # long enough for several runs to be enqueued
         self._pause_after_end = pause if runs == 1 else None
 
     def record_end(self) -> bool:
-        """Note that a run has ended, and return whether the worker should poll more often for a while.
-
-        It should if its last claim found only one run, because the application may be waiting for each result
-        before it enqueues the next run.
-        """
+        """Note that a run has ended, and return whether that starts a new series of extra polls."""
         pause = self._pause_after_end
         self._pause_after_end = None
         if pause is not None:
+            # The last claim found only one run, so the application may be waiting for each result before it
+            # enqueues the next run.
             self._since = time.monotonic()
             self._first_pause = pause
         return pause is not None
@@ -97,6 +80,7 @@ class ExtraPolls:
     def next_poll_at(self) -> float:
         now = time.monotonic()
         waited = now - self._since
+        # The interval doubles with each poll.
         return now + max(self._first_pause, waited) if waited < MAX_PAUSE else math.inf
 
 
@@ -193,15 +177,12 @@ class ServedQueues(Service):
 
 
 class QueueState:
-    """The polling state of one queue. Times are monotonic.
-
-    While a queue has a backlog, the worker claims from it without waiting for a poll. It still polls at
-    `next_poll_at`, because only a poll finds the runs that other workers have woken.
-    """
+    """Tracks whether one queue has work, and when to poll it next on the monotonic clock."""
 
     def __init__(self, queue: ServedQueue) -> None:
         self.queue = queue
         self.interval = queue.interval
+        # Even a queue with a backlog is polled, because only a poll finds runs that other workers have woken.
         self.next_poll_at = 0.0
         self.polled_at = -math.inf
         self.has_backlog = False
@@ -224,11 +205,7 @@ class QueueState:
         return now >= min(self.next_poll_at, self.polled_at + EARLY * self.interval)
 
     def waits_for(self, queue: str, limit_key: str | None) -> bool:
-        """Return whether this queue may be unblocked when a run with the given `queue` and `limit_key` ends.
-
-        This queue must currently be blocked by a limit. The run must either belong to this queue, or have one
-        of the limit keys that block it.
-        """
+        """Return whether this queue is blocked by a limit that applies to `queue` or `limit_key`."""
         keys = self.stopped_by.limit_keys if self.stopped_by else ()
         return self.is_limited and (queue == self.queue.name or limit_key in keys)
 

@@ -123,12 +123,10 @@ class ResultWriter(Writer, Service):
     def write(self, send: Send | None = None, *, is_busy: bool = False) -> None:
         """Commit the pending writes in batches, except those that are waiting for a later retry.
 
-        `send` is an optional function that executes the last batch, and may claim runs in its transaction.
-
-        Pass `is_busy=True` if the worker has more runs than slots. The outcomes of successful runs may then
-        be left for a later batch.
+        If given, the function `send` executes the last batch, and may claim runs in the same transaction.
         """
         # Outcomes make a batch much slower, so keep them out of most batches that runs are waiting for.
+        # Do so only if the worker has more runs than slots (`is_busy`).
         holds_outcomes = is_busy and self.is_waited_for and time.monotonic() < self._outcomes_due
         self._is_closed = False
         self.is_waited_for = False
@@ -366,11 +364,7 @@ def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
 
 
 def _can_replace(outcome: Outcome | Released) -> bool:
-    """Return whether the worker may fail or delay a run instead, if it can't store this `outcome`.
-
-    It may not if it is requeuing the run, no longer owns it, or is already storing the final fallback
-    outcome, LAST_RESORT.
-    """
+    """Return whether an outcome that can't be stored may be replaced with a failure or a delay."""
     return outcome is not LAST_RESORT and not isinstance(outcome, Released | NoLongerOwned)
 
 

@@ -1,8 +1,7 @@
 """Code that durable calls share to find a run's database, record their results, and run commands.
 
-A call's effect, such as a sent message, is committed in the same transaction as its checkpoint, in the run's
-database. Calls write through `transact()`, or through the `WorkflowContext` methods `record()`, `commit()`
-and `joining()`. See docs/architecture.md for when to use each.
+A call's effect, such as a sent message, is committed together with its checkpoint. See docs/architecture.md
+for the ways to write both.
 """
 
 from __future__ import annotations
@@ -120,13 +119,7 @@ def record_call(context: WorkflowContext, name: str, write: Callable[[int], Any]
 def recording_errors(
     context: WorkflowContext, number: int, name: str, act: Callable[[], Any], to_write: ToWrite = _unchanged
 ) -> Any:
-    """Call `act` and return its value.
-
-    If it raises, record the exception as step `number`, and return a `Raised` tuple holding the exception.
-
-    The step may turn out to be recorded already, if the connection was lost just after an earlier commit. In
-    that case, return the recorded result.
-    """
+    """Return `act()`. If it fails, record the exception as step `number` and return it in a `Raised`."""
     try:
         return act()
     except CommittedBefore:
@@ -140,6 +133,7 @@ def recording_errors(
         is_new = context.commit(to_write(checkpoint))
         if is_new:
             return raised(error, text, number)
+    # The step is already recorded: the connection was lost just after an earlier commit.
     recorded = retry_on_outage(lambda: read_step(context.run.id, number, context.using), context.using)
     return replayed(recorded)
 
@@ -202,11 +196,8 @@ def build_unrecorded_change(context: WorkflowContext, statement: str, params: Ma
 
 
 def build_poll(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
-    """Build a query that looks for what a workflow is waiting for, such as an event or a child's result.
-
-    `statement` is the name of the SQL query. Although it only reads, it is returned as a `Change`, so that
-    `context.commit()` can send it with the worker's next batch of writes.
-    """
+    """Build a query that checks for something that a workflow awaits, such as an event or a result."""
+    # It only reads, but as a `Change` it can be sent with the worker's next batch of writes.
     return Change(context.fence, statement, params, Evidence.NONE, is_poll=True)
 
 
@@ -230,23 +221,19 @@ def transact(
 ) -> R:
     """Call `act` in a transaction that commits only if this worker still owns the run. Return its value.
 
-    By default, the run's row is locked first, so `act` is never called for a run that has been cancelled or
-    taken over. Pass `own_row_first=False` to lock it after `act`, where the default order could deadlock with
-    another transaction.
-
-    For a call from a workflow function, pass `record`, which builds a checkpoint from the value. The
-    transaction is then retried after an outage. If the first try did commit, the second finds the checkpoint
-    and raises CommittedBefore.
+    If given, `record(value)` builds a checkpoint to store in the same transaction.
     """
 
     def act_if_owned(write: Callable[[Write], Any]) -> R:
+        # Locking the run's row first keeps `act` from being called after a cancellation or a takeover.
+        # Callers turn this off where that lock order could deadlock.
         if own_row_first:
             write(Change(context.fence, evidence=Evidence.NONE if record else Evidence.SERVER))
         with outside_body(context) if record else nullcontext():
             value = act()
         if record is not None:
             is_new = write(record(value))
-            if not is_new:
+            if not is_new:  # An earlier try committed just before an outage.
                 raise CommittedBefore
         elif not own_row_first:
             # What `act` has committed in another database would be repeated after a timeout.
@@ -287,9 +274,9 @@ def depth(using: str) -> int:
 
 
 def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = lambda value: value) -> Any:
-    """Perform a command on runs, such as a retry. In a workflow, record it as a step so that it happens once.
+    """Call `act` to perform a command such as a retry. In a workflow, record it so that it happens once.
 
-    `verb` is the command's name, and the function `act` performs it. Return `becomes(act())`.
+    The function `becomes` converts the result for the caller.
     """
     if is_plain_call():
         return becomes(act())

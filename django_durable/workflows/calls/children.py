@@ -112,16 +112,13 @@ def enqueue_from_body(
     headers: Mapping[str, Any] = NO_HEADERS,
     **kept: Any,
 ) -> EnqueueResult:
-    """Insert the run that a workflow function enqueues at step `number`, normally as its child.
-
-    A run enqueued with on_duplicate="follow" gets no parent. Many callers share it, so it must not be
-    cancelled along with one of them.
-    """
+    """Insert the run that a workflow function enqueues at step `number`, normally as its child."""
     given = enqueue_runs.encoded(name, call)
     run = context.run
     if options.follows_or_replaces:
         context.may_have_successor = True
     if options.on_duplicate == "follow":
+        # Many callers share this run, so it gets no parent with which it could be cancelled.
         kept["using"] = routing.for_enqueue(options.queue, from_body=True)
         insert = partial(enqueue_runs.enqueue_one, name, options, given, headers=headers, **kept)
     else:
@@ -182,13 +179,9 @@ def _start(
 
 
 def inherit_rows(context: WorkflowContext, options: Options) -> Options:
-    """Return a child run's options, extended so that it is linked to the same model rows as its parent.
-
-    The `about` option lists those rows. A run with on_duplicate="follow" is shared by many callers, so its
-    options stay unchanged.
-    """
+    """Return a child run's options, with its parent's related model rows added to the `about` option."""
     keys = read_row_keys(context.run.headers)
-    if not keys or options.on_duplicate == "follow":
+    if not keys or options.on_duplicate == "follow":  # Many callers share a "follow" run.
         return options
     return options.changed(about=(*build_row_keys(options.about), *keys))
 

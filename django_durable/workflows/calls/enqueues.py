@@ -1,12 +1,10 @@
 """Records the enqueues that a run makes, so that a replay or a retry doesn't enqueue the same runs again.
 
-In a workflow, an enqueue is matched to its checkpoint by step number. If its arguments differ in a replay,
-that only causes a warning, because the difference may be no more than a timestamp.
+A workflow's enqueues are recognized by their step numbers, as are those of a Django task that resumes after a
+wait. Changed arguments only cause a warning, because the difference may be just a timestamp.
 
-A Django task may query the database outside steps, so its retry may see different data and enqueue different
-runs. A task's enqueues are therefore matched by a hash of their arguments, the "fingerprint". Each attempt
-overwrites the checkpoints with what it has enqueued, but they also keep the run ids of earlier attempts. A
-task that resumes after a wait isn't being retried, so its enqueues are matched by step number.
+A retried task may read different data and enqueue different runs. Its enqueues are therefore recognized by a
+hash of their arguments, the "fingerprint", and its checkpoints keep the run ids of all attempts.
 """
 
 from __future__ import annotations
@@ -92,19 +90,13 @@ class Enqueue(NamedTuple):
             return None
 
     def fingerprint(self, texts: Sequence[str], recorded: Collection[str]) -> str:
-        """Return a hash by which a replay or a retry can recognize this enqueue.
-
-        It covers the workflow's name, the run's id if the caller chose one, and the JSON arguments in
-        `texts`.
-
-        `recorded` holds the hashes in the run's history. If one of them is an older hash of the same enqueue,
-        as with a previous SECRET_KEY, return that one.
-        """
+        """Hash this enqueue and its JSON arguments, `texts`, so that a replay or a retry can recognize it."""
         chosen_id = None if self.options is None else self.options.id
         fingerprints = iter_with_rehashed(iter_fingerprints(self.name, chosen_id, *texts))
         current = next(fingerprints)
         if not recorded or current in recorded:
             return current
+        # The history may hold an older hash of the same enqueue, as after a change of SECRET_KEY.
         return next((each for each in fingerprints if each in recorded), current)
 
     def get_value(self, ids: list[str]) -> Any:
@@ -138,11 +130,7 @@ def replays_without_blocking(context: WorkflowContext, call: Call) -> bool:
 
 
 def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
-    """Return a context manager that turns off the recording of enqueues inside a Django task's `atomic()`.
-
-    Such an enqueue simply joins the transaction, as it would in a view, and a retry repeats the whole
-    transaction. Anywhere else, the context manager does nothing.
-    """
+    """Return a context manager that leaves enqueues unrecorded if a Django task is inside `atomic()`."""
     step = step_here.get()
     context = enclosing_workflow() if step is None or step.is_task else None
     if context is None or wants_coroutine.get() or find_task(context.run.name) is None:
@@ -152,6 +140,7 @@ def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
         return nullcontext()
     if context.broken_by is not None:
         raise context.broken_by
+    # The enqueue joins the transaction, as it would in a view, and a retry repeats the whole transaction.
     return running_workflow(None)
 
 
@@ -179,16 +168,13 @@ def _enqueue_in_workflow(
 def _start_children(
     context: WorkflowContext, enqueue: Enqueue, number: int, to_write: Callable[[Checkpoint], Checkpoint]
 ) -> Any:
-    """Insert the child runs and the enqueue's checkpoint. Return the run's id, or all ids for enqueue_many().
-
-    If possible, they are committed in one batch with the writes of other runs. Children whose ids may already
-    exist get their own transaction: an insert waits for any open transaction that has inserted the same id,
-    which would hold up the whole batch.
-    """
+    """Insert the child runs and the enqueue's checkpoint. Return the id, or all ids for enqueue_many()."""
     options = enqueue.options
     calls = enqueue.calls
     run = context.run
     may_batch = context.batches_children and 0 < len(calls) <= ROWS_PER_STATEMENT
+    # Children whose ids may already exist get their own transaction. An insert waits for any open transaction
+    # that has inserted the same id, which would hold up the writes of other runs.
     if may_batch and options is not None and options.id is None and options.deduplication_id is None:
         parent = (run.id, number)
         is_many = enqueue.step_name == ENQUEUE_MANY
@@ -206,12 +192,10 @@ def _start_children(
 
 
 def _submit(context: WorkflowContext, children: Children) -> bool:
-    """Submit new child runs for insertion. Return False if they are rejected, as when their ids exist.
-
-    A sync workflow doesn't wait to find out. If they are rejected, it is replayed from the start instead.
-    """
+    """Submit new child runs for insertion. Return False if they are rejected, as when their ids exist."""
     has_receivers = workflow_enqueued.has_listeners(WorkflowStatus)
     if not (has_receivers or context.is_async or find_task(context.run.name)):
+        # Don't wait for the commit. If the children are rejected, the workflow is replayed from the start.
         context.record(children)
         return True
     context.await_writes()
@@ -329,13 +313,10 @@ class TaskState:
             return number_repeats(fingerprints, self._seen)
 
     def is_fixed(self, row: StoredCheckpoint) -> bool:
-        """Return whether a task must reuse the enqueue recorded in `row`, even if its arguments now differ.
-
-        It must if it was suspended after that enqueue, or has already recorded the result of one of the
-        enqueued runs.
-        """
+        """Return whether a task must reuse the enqueue recorded in `row`, even if its arguments differ."""
         if row.fingerprints is None and self._seems_woken:
             return True
+        # The task relies on the enqueue if it has since been suspended, or has recorded one of the results.
         return row.step <= self.suspended_after or not self._awaited.isdisjoint(self._ids[row.step])
 
     def runs_at(self, step: int) -> dict[str, str]:
@@ -350,11 +331,7 @@ class TaskState:
 
     @cached_property
     def _seems_woken(self) -> bool:
-        """Whether the task seems to be resuming after a wait, rather than being retried.
-
-        Older releases didn't record this. It is assumed if the run has never failed or crashed, and shows a
-        sign of having waited: the checkpoint of a wait, a message, or an awaited child.
-        """
+        """Guess whether the task is resuming after a wait, which older releases didn't record."""
         if self._run.attempt or self._run.claims > 1:
             return False
         # Require a sign of a wait, since a deploy, a Snooze or a manual retry leaves no failure either.

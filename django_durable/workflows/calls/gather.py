@@ -164,8 +164,7 @@ def _wait_first(
 ) -> Operation:
     """Wait for the first run to end or message to arrive, and record which it was.
 
-    Return the run's id, {"topic": …} for a message, or None on timeout. `known` is the id of the first run to
-    end, if an earlier poll has already shown that.
+    Return the run's id, {"topic": …} for a message, or None on timeout.
     """
     recorded = context.find(number, WAIT_FIRST)
     if recorded is not None:
@@ -199,7 +198,7 @@ def _wait_first(
         return Wait(mailboxes=topics, runs=tuple(ids), children_only=are_children)
 
     first: object
-    if known:
+    if known:  # An earlier poll has shown which run ended first.
         first = known
     else:
         try:

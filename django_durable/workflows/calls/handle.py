@@ -300,12 +300,9 @@ mark_alters_data(Handle, "result", "cancel", "resume", "retry", "rewind", "fork"
 
 
 def decode_arguments(text: str, serialization: str, follows: str | None, using: str) -> Call:
-    """Decode a run's stored arguments, and return (args, kwargs).
-
-    For an undo or a failure handler, `follows` is the id of the original run. If no arguments are stored, a
-    handle of that run becomes the only argument.
-    """
+    """Decode a run's stored arguments, and return (args, kwargs)."""
     args, kwargs = serializer.decode_call(text, serialization)
     if follows is not None and not args and not kwargs:
+        # An undo or a failure handler receives the run that it follows.
         args = (Handle(follows, using),)
     return args, kwargs

@@ -130,13 +130,11 @@ def _recv(
 
 
 def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: Wait | None) -> Any:
-    """Receive, record and return the oldest message on the awaited topic. Return `wait` if there is none.
-
-    An async workflow briefly caches which topics have messages, so that its tasks don't each need a query.
-    """
+    """Receive and record the oldest message on the awaited topic. Return it, or `wait` to keep waiting."""
     (topic,) = wait.mailboxes
     mailbox = context.mailbox
     if context.is_async and time.monotonic() >= mailbox.expires_at:
+        # Cache which topics have messages, so that the asyncio tasks don't each need a query.
         mailbox.topics = retry_on_outage(lambda: read_topics(context.run.id, context.using), context.using)
         mailbox.expires_at = time.monotonic() + TOPICS_CACHE_SECONDS
     if mailbox.is_empty(topic):

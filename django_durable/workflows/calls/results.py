@@ -143,39 +143,30 @@ def poll_statuses(
 
 
 def _load_payloads(context: WorkflowContext, runs: Sequence[RunResult]) -> dict[str, RunResult]:
-    """Load the missing payloads of finished runs, and return the runs by id.
-
-    If a run has been retried in the meantime, it is left out, along with the others in the same query.
-    """
+    """Load the outputs or errors of these finished runs, and return {run id: RunResult}."""
     loaded = {run.id: run for run in runs}
     incomplete = [run for run in runs if not run.has_result]
     for part in batch_slices([run.size for run in incomplete]):
         read = partial(read_results, [run.id for run in incomplete[part]], context.using)
         loaded |= retry_on_outage(read, context.using)
+    # If a run has been retried in the meantime, its query loads no results. Leave those runs out.
     return {run.id: run for run in loaded.values() if run.has_result}
 
 
 def remember_reading(context: WorkflowContext, found: dict[str, RunResult]) -> None:
-    """Cache the polled statuses and results for the workflow function's next result() and wait_first() calls.
-
-    Do nothing if the workflow function has started asyncio tasks, which could retry or delete those runs in
-    the meantime.
-    """
-    if not context.numbering.has_tasks:
+    """Cache the polled runs for the workflow's next result() and wait_first() calls."""
+    if not context.numbering.has_tasks:  # Another asyncio task could retry or delete those runs.
         ended = {run.id: run for run in found.values() if run.has_ended}
         context.awaited.remember(ended, found.keys() - ended.keys())
 
 
 def _take_remembered(context: WorkflowContext, workflow_id: str) -> RunResult | None:
-    """Remove and return the result that an earlier poll cached for this run, or None if there is none.
-
-    Load its output or error if necessary. If the workflow function is collecting several results in a row,
-    load the other small cached results too, to save queries.
-    """
+    """Remove and return the result that an earlier poll cached for this run, or None if there is none."""
     ended = context.awaited.ended
     if workflow_id not in ended:
         return None
     if not ended[workflow_id].has_result:
+        # If the workflow is collecting several results in a row, load the other small ones to save queries.
         others = ended.values() if context.awaited.streak > 1 else ()
         small = [run for run in others if run.size * len(ended) <= BYTES_IN_BATCH]
         ended.update(_load_payloads(context, [ended[workflow_id], *small]))
@@ -294,14 +285,11 @@ def await_result(
     timer_number: int = 0,
     seconds: float | None = None,
 ) -> Operation:
-    """Wait for another run's result inside a workflow function, and record it as step `number`.
-
-    If the result isn't recorded yet, an async workflow can start this generator on the event loop, because no
-    query comes before the first yield.
-    """
+    """Wait for another run's result inside a workflow function, and record it as step `number`."""
     recorded = context.find(number, RESULT)
     if recorded is not None:
         return replayed(recorded)
+    # An async workflow may be on the event loop here, so it must not query before the first yield.
     has_branches = context.is_async and context.numbering.has_tasks
     needs_timer = seconds is not None and timer_number not in context.history
     if context.is_async and (needs_timer or not has_branches):

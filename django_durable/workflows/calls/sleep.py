@@ -37,12 +37,9 @@ before_polls: list[Callable[[], None]] = []
 def wait_for(
     context: WorkflowContext | None, poll: Poll | None, until: float | None, expected: Wait | None = None
 ) -> Operation:
-    """Call `poll` repeatedly and return the value that it finds, or TIMED_OUT once `until` has passed.
+    """Call `poll` until it finds a value, and return that value, or TIMED_OUT at the time `until`.
 
-    * `context` is None outside a workflow function.
-    * `poll` returns a `Wait` or a `Pause` while there is no value yet. Pass None to just sleep.
-    * `until` is a Unix time on the database's clock, or a `time.monotonic()` value if `context` is None.
-    * `expected` describes what the run is waiting for, if known, so that the poll itself can suspend the run.
+    In a workflow, `until` is a Unix time on the database's clock. Elsewhere it is a monotonic time.
     """
     for attempt in count(1):
         if context is None:
@@ -51,6 +48,7 @@ def wait_for(
         left = math.inf if until is None else _count_seconds_left(context, until)
         suspends = context is not None and left > (0 if context.is_paused else settings().suspend_after)
         wake_at = datetime.fromtimestamp(until, UTC) if suspends and until is not None else None
+        # If the caller knows what the run is waiting for, the poll itself can suspend the run.
         suspension = expected._replace(until=wake_at) if suspends and expected is not None else None
         found = (expected or Wait()) if poll is None else poll(suspension)
         if not isinstance(found, Wait | Pause):
@@ -79,13 +77,10 @@ def _count_seconds_left(context: WorkflowContext | None, until: float) -> float:
 
 
 def database_time(context: WorkflowContext) -> float:
-    """Return the database's current time as a Unix timestamp.
-
-    A worker uses an estimate. Other callers query the database, because tests shift its time by exact
-    amounts.
-    """
+    """Return the database's current time as a Unix timestamp."""
     if context.in_worker:
-        return clock.now(context.using)
+        return clock.now(context.using)  # an estimate, which saves a query
+    # Tests shift the database's time by exact amounts, so don't estimate it here.
     return retry_on_outage(lambda: clock.read(context.using), context.using)
 
 

@@ -175,14 +175,11 @@ class Watcher:
             self._wake()
 
     def _offer_suspension(self, wait: Wait) -> None:
-        """Mark the watched calls as waiting, so that the run is suspended if its other calls are too.
-
-        `wait` covers all of the watched `result()` calls, so they are counted as one call.
-        """
+        """Mark the `result()` calls as waiting, so that the run is suspended if it has no other work."""
         branches = self._context.branches
         self._offered = wait
         branches.waits.append(wait)
-        branches.running -= len(self._callers) - 1
+        branches.running -= len(self._callers) - 1  # They share one wait, so count them as one call.
         suspend_soon(self._context)
 
     def _withdraw_offer(self) -> None:

@@ -109,15 +109,13 @@ class Environment(NamedTuple):
 
 
 class Target(NamedTuple):
-    """Describes the step or task that a task process should execute, and its time and memory limits.
-
-    `bind` is a picklable function that takes (args, kwargs) and returns the callable to execute. The process
-    first imports `module` and restores the run's context.
-    """
+    """Describes the step or task that a task process should execute, and its time and memory limits."""
 
     kind: str
     name: str
     module: str
+    # A picklable function that turns (args, kwargs) into the callable to execute. It is called after `module`
+    # is imported and the run's context is restored.
     bind: Callable[[tuple[Any, ...], dict[str, Any]], Callable[[], Any]]
     limits: Limits
     soft_timeout_error: type[BaseException] = SoftTimeout  # for synchronous code

@@ -1,14 +1,12 @@
-"""A process that holds the loaded project and forks the task processes of a worker.
-
-Forking a running worker would copy its threads' locks and its connections, so `run_queues` forks this server
-before it has any. Where that is unsafe or too late, the server is a new interpreter that loads the project
-again. The fork server of `multiprocessing` belongs to the project, and cannot be used from the daemon
-processes of some web servers.
+"""The fork server, a process that keeps the project loaded and forks a worker's task processes.
 
     worker -> fork server -> supervisor -> task process -> programs that it starts
 
-A platform may send TERM to all of these processes at once. They survive it, so that a call can finish while
-the worker drains, and they end when the worker does.
+Forking a running worker would copy its locks and connections, so the server is forked at startup or, failing
+that, started as a new interpreter. The fork server of `multiprocessing` isn't used, because the project may
+need it, and it doesn't work in the daemon processes of some web servers.
+
+These processes survive SIGTERM, so that calls can finish during a shutdown. They exit with the worker.
 """
 
 from __future__ import annotations

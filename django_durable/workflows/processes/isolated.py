@@ -199,10 +199,7 @@ class ProcessEnding(NamedTuple):
 def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], None]) -> ProcessEnding:
     """Make the call in a task process, and try again if the process fails to start or gets a stop signal.
 
-    These tries don't count toward `max_attempts`. If the worker is shutting down, raise WorkerStopping to
-    leave the run to another worker.
-
-    The function `check` is called regularly, and may raise to abort the call.
+    These tries don't count toward `max_attempts`.
     """
     context = enclosing_workflow()
     calls = 0
@@ -219,7 +216,7 @@ def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], N
         if context is not None and context.is_worker_stopping:
             stopping = exceptions.WorkerStopping()
             record_loss(stopping, context)
-            raise stopping
+            raise stopping  # Leave the run to another worker.
 
 
 def _sleep(seconds: float, check: Callable[[], None]) -> None:

@@ -134,11 +134,9 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
 
 
 class WorkerLink:
-    """A task process's connection to its worker, through which it reports results and waits.
+    """The connection through which a task process sends messages to its worker."""
 
-    It implements `database.locks.Pool`, so that code which waits for a lock can free the worker's slot.
-    """
-
+    # This class implements `database.locks.Pool`, so that a wait for a lock can free the worker's slot.
     size = 1
     aside = 0
 
@@ -157,7 +155,7 @@ class WorkerLink:
         return os.getpid() != self._pid
 
     def send(self, kind: Kind, payload: bytes = b"", *, preceded_by: bytes = b"") -> None:
-        """Send a message. `preceded_by` is an encoded message to send first, in the same system call."""
+        """Send a message to the worker, in one system call with any bytes in `preceded_by`."""
         if not self.is_in_fork:
             with self._lock:
                 self._channel.sendall(preceded_by + ChannelMessage(kind, payload).encode())
@@ -473,10 +471,7 @@ async def _await_with_soft_timeout(
 
 @contextmanager
 def _interrupt_at(due: float, error: BaseException) -> Iterator[None]:
-    """Raise `error` inside the block at the monotonic time `due`, leaving the database connections usable.
-
-    The worker sends SIGVTALRM at that time, so the task's own code is free to use SIGALRM until then.
-    """
+    """Raise `error` inside the block at the monotonic time `due`, leaving database connections usable."""
 
     def postpone() -> None:
         signal.signal(signal.SIGALRM, interrupt)
@@ -495,6 +490,7 @@ def _interrupt_at(due: float, error: BaseException) -> Iterator[None]:
         raise error
 
     on_alarm = signal.signal(signal.SIGALRM, interrupt)  # until the code installs its own handler
+    # The worker sends SIGVTALRM at `due`, so the task's own code is free to use SIGALRM until then.
     previous = signal.signal(signal.SIGVTALRM, interrupt)
     try:
         if time.monotonic() >= due:  # The signal may have come already.

@@ -133,9 +133,9 @@ class LogSender:
         self.record_keys()
 
     def record_keys(self) -> None:
-        """For each forwarded log handler, store a description by which the worker finds its own copy.
+        """Store a key for each forwarded log handler, so that the worker can find its matching handler.
 
-        It depends on the handler's configuration, so call this again after logging has been reconfigured.
+        Call this again after logging is reconfigured, because that changes the keys.
         """
         for owner in compat.get_loggers():
             for key, handler in _identify_handlers(owner).items():
@@ -241,7 +241,7 @@ def _encode(record: logging.LogRecord) -> dict[str, Any]:
 
 
 def _encode_message(record: logging.LogRecord) -> dict[str, Any]:
-    """Encode a record's `msg` and `args` separately, or merged if JSON would change the message."""
+    """Return a log record's `msg` and `args` for JSON, formatting the message now if JSON would alter it."""
     message = record.getMessage()
     if record.args:
         with suppress(Exception):  # An argument may be circular, or have a broken __str__().

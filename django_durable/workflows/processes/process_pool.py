@@ -110,7 +110,7 @@ class TaskProcess:
         self.send(ChannelMessage(Kind.CALL, pickled))
 
     def send(self, message: ChannelMessage) -> None:
-        """Send a message without blocking. `receive()` sends what the socket doesn't take at once."""
+        """Send a message without blocking. Data that doesn't fit is buffered until the next `receive()`."""
         self._unsent += message.encode()
         self._write()
 
@@ -138,13 +138,10 @@ class TaskProcess:
                 os.kill(self.pid, signal.SIGURG)
 
     def report_soft_timeout(self) -> None:
-        """Send SIGVTALRM, which makes the process raise the call's soft timeout.
-
-        Task code rarely uses that signal.
-        """
+        """Signal the task process to raise the soft timeout of its current call."""
         if self.pid is not None:
             with suppress(ProcessLookupError):  # It has just exited.
-                os.kill(self.pid, signal.SIGVTALRM)
+                os.kill(self.pid, signal.SIGVTALRM)  # Task code rarely uses this signal.
 
     def ask_to_exit(self) -> None:
         with suppress(OSError):  # It has already exited.

@@ -1,13 +1,10 @@
 """Keeps the asyncio tasks ("branches") of a workflow function in the same order in every replay.
 
-If replayed calls returned immediately, the tasks of an async workflow could resume in a different order each
-time. `ResultOrder` therefore delivers results one at a time, in the order in which they were recorded, and
-lets the workflow react to each before it gets the next. The results of new calls come after all recorded
-ones, and are paced in the same way, even in the first execution.
+An async workflow receives its results one at a time, in the order in which they were recorded, and reacts to
+each before it gets the next. That holds for its first execution too.
 
-A sync workflow can have tasks too, inside `asyncio.run()`. They start in a fixed order, so they replay
-consistently as long as each makes only one durable call. A task's second call raises AsyncBodyNeeded if it
-could race with a call of another task.
+A sync workflow can start tasks inside `asyncio.run()`. Only the order of their first calls is fixed, so a
+second call raises AsyncBodyNeeded if it could race with another task.
 """
 
 from __future__ import annotations
@@ -253,18 +250,15 @@ class ResultOrder:
         return number in self._indexes
 
     def take_index(self, numbers: Sequence[int]) -> int:
-        """Return a call's position among the recorded calls, in order of completion, or UNRECORDED.
-
-        `numbers` are the call's step numbers. A call such as `gather()` has several. The last of them to
-        finish gives the position, and later results no longer wait for the others.
-        """
+        """Return the position at which a call's result is delivered in a replay, or UNRECORDED."""
         if len(numbers) == 1:
             return self._indexes.get(numbers[0], UNRECORDED)
+        # A call such as gather() has several step numbers, and the last to finish gives its position.
         indexes = sorted(self._indexes[number] for number in numbers if number in self._indexes)
         only_started = bool(numbers) and numbers[0] in self._starts and numbers[1] not in self._indexes
         own = UNRECORDED if only_started or not indexes else indexes.pop()
         for index in indexes:
-            self.delivered(index)
+            self.delivered(index)  # Later results must not wait for the call's other steps.
         return own
 
     def delivered(self, index: int) -> None:
@@ -293,11 +287,7 @@ class ResultOrder:
                 self._schedule_delivery()
 
     def reserve_place(self, task: asyncio.Task[Any] | None) -> None:
-        """Reserve the next place in line for an asyncio task whose result has just been recorded.
-
-        A task whose result is recorded later then can't overtake it, even if the loop resumes that task
-        first.
-        """
+        """Ensure that this asyncio task receives its new result before any that are recorded later."""
         self._reserved[task] = next(self._arrivals)
         self._schedule_delivery()
 

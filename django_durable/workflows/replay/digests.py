@@ -1,13 +1,4 @@
-"""Hashes the arguments of a step, so that a replay notices if they have changed.
-
-A digest consists of two short keyed hashes. The first tells whether two digests are comparable, and the
-second covers the arguments. To prevent false alarms, digests aren't comparable if they differ in any of
-these:
-
-* The hashing key, which is derived from SECRET_KEY.
-* The run's id, which may be an argument, and changes when the run is forked.
-* The number of values that can't be compared, such as unsaved model instances.
-"""
+"""Hashes the arguments of a step into a "digest", so that a replay notices if they have changed."""
 
 from __future__ import annotations
 
@@ -50,6 +41,9 @@ class OutlinedCall(NamedTuple):
         for name in sorted(self.kwargs):
             parts += [f"{name}=", *self.kwargs[name]]
         hasher = blake2s(key=_derive_key(secret), digest_size=LENGTH // 2)
+        # The first half of a digest tells whether it can be compared with another. That prevents false alarms
+        # after a change of SECRET_KEY, of the run's id (which may be an argument, and differs in a fork), or
+        # of the number of values that can't be compared, such as unsaved model instances.
         hasher.update(f"{run_id} {number} {parts.count(OPAQUE)} ".encode())
         first = hasher.hexdigest()
         hasher.update("\0".join(parts).encode(errors="surrogatepass"))
@@ -75,7 +69,7 @@ class OutlinedCall(NamedTuple):
 
 
 def build_digest(run_id: str, number: int, call: Call) -> str | None:
-    """Return the digest to store with a step's checkpoint, or None if the project has no SECRET_KEY."""
+    """Return a hash of a step's arguments for its checkpoint, or None if the project has no SECRET_KEY."""
     secrets = _list_secrets()
     return OutlinedCall.of(call).hash(run_id, number, secrets[0]) if secrets else None
 

@@ -1,11 +1,8 @@
 """Detects that a replayed workflow function no longer makes the calls that its run has recorded.
 
-The function may make a different call than the recorded one, or skip recorded calls. Skipped calls are hard
-to detect with asyncio tasks: if a task's function is renamed, the task finds none of its checkpoints, so its
-calls look new. Every new call therefore waits until all recorded calls have been replayed. A recorded call
-can't depend on the result of a new one, so if the replay stalls, the code doesn't match the history.
-
-Calls inside `keyed()` blocks may come in any order, so they take no part in this waiting.
+A changed call can look like a new one, as when the function of an asyncio task is renamed. New calls
+therefore wait until all recorded calls have been replayed. Those can't depend on a new call, so if the replay
+stalls, the code has changed. Calls in `keyed()` blocks are exempt, because they may come in any order.
 """
 
 from __future__ import annotations
@@ -143,10 +140,7 @@ class Fit:
         return list(filter(self._is_skipped, self._context.history.values()))
 
     def find_later_call(self, *, is_from_group: bool) -> StoredCheckpoint | None:
-        """Return a recorded call which shows that the run once got further than this failed replay, or None.
-
-        `is_from_group` says whether the replay's error came from an exception group.
-        """
+        """Return a recorded call from beyond the point where this replay failed, or None."""
         scopes = self._context.branches.get_unfinished().values()
         unfinished = {branch for scope in scopes for branch in scope.branches}
         for row in self.find_skipped():

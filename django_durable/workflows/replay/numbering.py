@@ -1,18 +1,11 @@
 """Assigns step numbers to a run's durable calls, and finds their checkpoints in a replay.
 
 Calls are numbered in the order in which they are made, so truncating the history at a number keeps all
-earlier calls. Without asyncio tasks, the number is enough to identify a call.
+earlier calls.
 
-Concurrent asyncio tasks may make their calls in any order. Each task therefore has its own sequence of calls,
-a "branch", and its checkpoints also have a key. For example, "/fetch.2:3" is the third call of the second
-task that the workflow function started for `fetch()`. Other tasks don't affect the key. A project can name a
-branch itself with `keyed()`.
-
-`asyncio.wait_for()` starts a task in Python 3.11, but not in later versions. New calls are recorded the way
-the current version runs them. A replay follows the history instead: the awaited coroutine gets its own branch
-if it had one originally, whether or not it has a task now.
-
-Runs that began under older releases keep their scheme, which gives each task its own numbers (`OldNumbers`).
+That order can vary between asyncio tasks. Each task or `keyed()` block therefore has its own sequence of
+calls, a "branch", whose checkpoints are found by a key. For example, "/fetch.2:3" is the third call of the
+second task that the workflow function started for `fetch()`.
 """
 
 from __future__ import annotations
@@ -45,7 +38,7 @@ def get_branch_name(key: str | None) -> str:
 
 
 def is_keyed(branch_name: str) -> bool:
-    """Return whether the branch is a `keyed()` block, or a task that was started in one."""
+    """Return whether this name refers to a `keyed()` block, or to an asyncio task started inside one."""
     return branch_name.startswith("=")
 
 
@@ -62,16 +55,13 @@ class Branch:
     path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
 
     def create_child(self, kind: str = "task", *, in_order: bool = True) -> Branch:
-        """Create and return a child branch for a new asyncio task.
-
-        `kind` is the name of the task's function. `in_order` is False if a replay may start the tasks in a
-        different order, as `asyncio.as_completed()` does.
-        """
+        """Return a new `Branch` to number the calls of an asyncio task that runs the function `kind`."""
         self.tasks += 1
         self.kinds[kind] = self.kinds.get(kind, 0) + 1
         name = f"{self.name}/{kind}.{self.kinds[kind]}"
         if len(name) > LONGEST_NAME:
             name = hashlib.sha256(name.encode()).hexdigest()
+        # `in_order` is False if a replay may start the tasks in another order, as with as_completed().
         return Branch(name, is_ordered=self.is_ordered and in_order, path=(*self.path, self.tasks))
 
     def build_key(self, call: int) -> str:
@@ -136,30 +126,22 @@ class NumbersInOrder:
         return number
 
     def _find_unkeyed(self, branch: Branch, call: int) -> int | None:
-        """Return the step number of a call that was recorded by its number alone, or else None.
-
-        Calls are recorded that way until an asyncio task or a `keyed()` block makes its first call. Up to
-        that point, `call`, the call's position in the workflow function, is also its step number.
-        """
+        """Return a call's step number if it was recorded before any asyncio task made a call, or None."""
+        # Until a task or a keyed() block makes a call, checkpoints have no key, and a call's position is its
+        # step number.
         recorded = None if branch.name else self._history.get(call)
         return call if recorded is not None and recorded.key is None else None
 
     def _find_by_timer(self, branch: Branch, call: int) -> int | None:
-        """Return the step number of an unfinished call from the checkpoint of its timeout, or None.
-
-        A call such as `recv(timeout=...)` with the number n records its timeout as step n + 1 when it starts
-        to wait, before it has a checkpoint of its own.
-        """
+        """Return the step number of a waiting call that has recorded only its timeout so far, or None."""
+        # A call such as recv(timeout=...) at step n records its timeout as step n + 1.
         timer = self._recorded.get(branch.build_key(call + 1))
         recorded = None if timer is None else self._history.get(timer)
         return recorded.step - 1 if recorded is not None and recorded.name in TIMERS else None
 
 
 class RecordedBranches:
-    """An index of which asyncio tasks made the calls in a run's history, and in what order.
-
-    A replay uses it to look up which task the workflow function, or one of its tasks, should start next.
-    """
+    """An index of the asyncio tasks in a run's history, which tells a replay what task to expect next."""
 
     def __init__(self, history: Mapping[int, StoredCheckpoint], started: Mapping[str, Branch]) -> None:
         self._started = started
@@ -178,30 +160,21 @@ class RecordedBranches:
                 name = parent
 
     def find_next_task(self, branch: Branch) -> str | None:
-        """Return the name of the next asyncio task that `branch` should start in this replay, or None.
-
-        That is its earliest task in the run's history that hasn't been started again yet.
-        """
+        """Return the name of the first recorded subtask of `branch` that hasn't started again, or None."""
         tasks = self._tasks[branch.name]
         while tasks and tasks[0] in self._started:
             tasks.popleft()
         return tasks[0] if tasks else None
 
     def comes_next(self, name: str, caller: Branch) -> bool:
-        """Return whether the history shows that `caller` starts the asyncio task `name` next.
-
-        `caller` is the call sequence of the workflow function or of one of its tasks.
-        """
+        """Return whether, according to the history, `caller`'s next action is to start the task `name`."""
         # The first record of a wait may be its timer, which has the second number.
         numbers = [self._numbers.get(caller.build_key(caller.calls + ahead), LAST) for ahead in (1, 2)]
         numbers.append(self._first.get(self.find_next_task(caller) or "", LAST))
         return self._first.get(name, LAST) <= min(numbers)
 
     def has_task(self, name: str, kind: str) -> bool:
-        """Return whether the branch `name` has a recorded asyncio task that this replay hasn't started yet.
-
-        Only tasks that run the function named `kind` count.
-        """
+        """Return whether the branch `name` has yet to start a recorded task for the function `kind`."""
         return any(
             task.startswith(f"{name}/{kind}.") and task not in self._started for task in self._tasks[name]
         )
@@ -285,21 +258,17 @@ class Numbering:
         return self._find_branch(scope)
 
     def _settle(self, scope: TaskScope, kind: str | None = None) -> None:
-        """Decide whether the task of an `asyncio.wait_for()` in Python 3.11 numbers its calls separately.
-
-        It shares its caller's numbering if the history was recorded without such a task, as on Python 3.12.
-
-        `scope` describes the task. `kind` is None if it is about to make a durable call, or else names the
-        function that it is about to start as a subtask.
-        """
+        """Decide whether the task of an `asyncio.wait_for()` in Python 3.11 numbers its calls separately."""
         if (wait := scope.wait_for) is None:
             return
         self._settle(wait.caller, kind)
         caller = wait.caller.branch
         name = scope.branch.name
         recorded = self._recorded
+        # `kind` names the function of the subtask that the task is starting, or is None for a durable call.
         # If neither branch has such a subtask in the history, the decision is postponed.
         if not recorded.comes_next(name, caller) and (kind is None or recorded.has_task(caller.name, kind)):
+            # The history has no such task, as on Python 3.12, so share the caller's numbering.
             wait.parent.kinds[wait.kind] -= 1
             scope.branch = caller
             scope.wait_for = None
@@ -309,16 +278,14 @@ class Numbering:
             scope.wait_for = None
 
     def _find_branch(self, scope: TaskScope, kind: str | None = None) -> Branch:
-        """Return the branch that numbers the calling code's durable calls, which is normally `scope.branch`.
-
-        The exception is code inside an `asyncio.wait_for()` when a newer Python replays a history from 3.11.
-        That code originally ran in its own task, so return the branch that was recorded for the task.
-        """
+        """Return the `Branch` (the sequence of durable calls) that the calling code belongs to."""
         branch = scope.branch
         if not self._has_keys or not (scope.wait_fors or self._recorded.find_next_task(branch)):
             return branch
         known = scope.wait_fors
         scope.wait_fors = {}
+        # asyncio.wait_for() starts a task in Python 3.11, but not in later versions. A replay follows the
+        # history: the awaited coroutine gets its own branch if it had one originally.
         for frame, work in compat.find_taskless_wait_fors().items():
             found = known.get(frame)
             if found is None:
@@ -329,13 +296,9 @@ class Numbering:
         return branch
 
     def _resume_task(self, caller: Branch, kind: str, subtask_kind: str | None) -> Branch | None:
-        """Recreate the call sequence of an `asyncio.wait_for()` that Python 3.11 ran as a separate task.
+        """Return the `Branch` that Python 3.11 recorded for an `asyncio.wait_for()` here, or None.
 
-        Newer versions start no task there, but must still replay its calls. Return its `Branch` if the
-        history shows the following, or else None:
-
-        * The calling branch, `caller`, next started a task for the function named `kind`.
-        * That task started a subtask for the function named `subtask_kind`, if one is given.
+        Newer versions start no task for `wait_for()`, but must still replay that task's calls.
         """
         recorded = self._recorded
         name = recorded.find_next_task(caller) or ""
@@ -393,20 +356,16 @@ class Numbering:
         return self._order is not None
 
     def ordinals(self, numbers: tuple[int, ...]) -> tuple[int, ...]:
-        """Return the position of each step number in the order in which the calls were made, counting from 1.
+        """Convert step numbers to their positions in the order of calls, counting from 1.
 
-        For example, if a replay makes its calls in the order 1, 3, 2, then step 3 has position 2. That can
-        happen with asyncio tasks or `keyed()` blocks. The positions show which calls came after a failure,
-        and so must be repeated by a retry.
+        For example, if steps were called in the order 1, 3, 2, then step 3 has position 2.
         """
         return numbers if self._order is None else tuple(self._order[number] for number in numbers)
 
     def taken_from(self, ordinal: int) -> list[int]:
-        """Return the step numbers of the workflow's durable calls, skipping the first `ordinal - 1` calls.
+        """Return the step numbers of the workflow's nth call and all later ones, where n is `ordinal`.
 
-        For example, if steps were called in the order 1, 3, 2, then `taken_from(2)` returns [3, 2]. A retry
-        uses this to delete the checkpoints of calls made after a failure. The list is empty if the order of
-        calls isn't being tracked.
+        The list is empty if the order of calls isn't being tracked.
         """
         return list(self._order or ())[ordinal - 1 :]
 
@@ -416,26 +375,21 @@ class Numbering:
 
 
 class WaitFor(NamedTuple):
-    """Describes an `asyncio.wait_for()` that runs its coroutine in a new task, as Python 3.11 does.
-
-    `caller` and `parent` are the scope and branch of the calling code. `kind` names the coroutine's function.
-    """
+    """Describes an `asyncio.wait_for()` that runs its coroutine in a new task, as Python 3.11 does."""
 
     caller: TaskScope
-    parent: Branch
-    kind: str
+    parent: Branch  # the branch of the calling code
+    kind: str  # the name of the coroutine's function
 
 
 @dataclass(slots=True, eq=False)
 class TaskScope:
-    """Links an asyncio task to the `Branch` that numbers its durable calls.
-
-    The scope is kept in a context variable, so other tasks may inherit it. It belongs to the first task that
-    makes a durable call with it, and a call from any other raises UncountedTask.
-    """
+    """Links an asyncio task to the `Branch` that numbers its durable calls."""
 
     numbering: Numbering
     branch: Branch
+    # The first task that made a durable call. Others may inherit the scope through its context variable, but
+    # their calls raise UncountedTask.
     task: asyncio.Task[Any] | None = None
     has_called: bool = False
     line: str = ""  # the project's source line that started the task, unless its coroutine is the project's
@@ -449,10 +403,7 @@ class TaskScope:
         return {self.branch, *self.wait_fors.values()}
 
     def record_call(self) -> bool:
-        """Record a call in this scope, and return whether the current asyncio task owns the scope.
-
-        If the scope has no owner yet, the current task becomes its owner.
-        """
+        """Note a durable call. Return False if a different asyncio task used this scope first."""
         task = current_task()
         self.task = self.task or task
         self.has_called = True

@@ -42,20 +42,16 @@ class NonBlocking(NamedTuple):
 
 
 class OnLoop(partial[Awaitable[Any]]):
-    """Wraps an async function that performs a durable call on the event loop, without using a thread.
+    """An async function that performs a durable call on the event loop, without using a thread.
 
-    `adrive()` passes the function a callback, `on_cancel`, to invoke if the call is cancelled. In an async
-    workflow, an `Operation` may also yield an `OnLoop`, but only as its final yield.
+    It takes an `on_cancel` callback. A call's generator may yield an `OnLoop` only as its last action.
     """
 
 
 class AwaitAttempt(NamedTuple):
-    """A request to await one attempt of an async step, and send its (value, error) back to the generator.
+    """A request to await one attempt of an async step. The reply is the attempt's (value, error)."""
 
-    It holds a function rather than a coroutine, so that cancelling the call early doesn't leave a coroutine
-    that was never awaited.
-    """
-
+    # A function rather than a coroutine, which would never be awaited if the call were cancelled early.
     begin: Callable[[], Awaitable[tuple[Any, BaseException | None]]]
     blocking: Callable[[], tuple[Any, BaseException | None]] | None = None  # the sync version of `begin`
 
@@ -158,14 +154,10 @@ def idempotency_key(run: Run, number: StepNumber, name: str) -> str:
 
 
 def build_idempotency_key(run_id: str, restarts: int, number: int, call_key: str | None, name: str) -> str:
-    """Build a step's idempotency key from these parts, in addition to the run's id:
-
-    * `restarts`, how often continue_as_new() has restarted the run and its step numbers.
-    * `number`, the step number. In an asyncio task, that can change after a crash, so `call_key`, which
-      identifies the call within its task, is used instead.
-    * `name`, the step's name, because a retry or a rewind may give the number to another step.
-    """
+    """Build the idempotency key of a step call, which stays the same when the call is repeated."""
+    # In an asyncio task, the step number can change after a crash, but `call_key` can't.
     call = number if call_key is None else sha256(call_key.encode()).hexdigest()[:16]
-    if restarts:
+    if restarts:  # continue_as_new() reuses the step numbers.
         call = f"{restarts}.{call}"
+    # Include the name, because a retry or a rewind may give the number to another step.
     return f"{run_id}-{call}-{sha256(name.encode()).hexdigest()[:8]}"

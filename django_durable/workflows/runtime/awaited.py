@@ -39,12 +39,9 @@ class AwaitedRuns:
         return [run_id] if position is None else self.children[position : position + count]
 
     def get_step_to_retry(self, step: int, history: Container[int]) -> int:
-        """Return the number of the checkpoint to delete in order to retry the call at `step`.
-
-        That is normally `step` itself. But calling a child workflow records two checkpoints: one for starting
-        the child, and one for its result. If the second exists, return its number. Deleting the first would
-        start another child, while the old child's result would still be replayed.
-        """
+        """Return the number of the checkpoint to delete in order to retry the call at `step`."""
+        # Calling a child workflow records its start and its result. Deleting the start would create another
+        # child, while the old child's result would still be replayed.
         result = self.result_steps.get(step, step)
         return result if result in self.recorded or result in history else step
 

@@ -171,11 +171,7 @@ def step_number() -> int | None:
 
 
 def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
-    """Throttle a workflow function that keeps making calls after catching the exception meant to stop it.
-
-    `reason` is that exception, and `refusals` counts the calls rejected since. When the count reaches
-    REFUSALS, log an error and begin to delay each call.
-    """
+    """Throttle a workflow function that keeps making calls after catching the exception meant to stop it."""
     if refusals == REFUSALS:
         logger.error(STILL_RUNNING, run.name, run.id, reason)
     if refusals >= REFUSALS:
@@ -217,13 +213,7 @@ class Throttles:
 
 
 class WorkflowContext:
-    """The state of one execution of a run, that is, of one call of its workflow function by a worker.
-
-    A durable call gets its step number when it is made, not when it is awaited, so concurrent calls are
-    numbered in source order. Each asyncio task counts its calls separately.
-
-    Attributes that only durable calls need are created lazily.
-    """
+    """The state of one execution of a run, that is, of one call of its workflow function by a worker."""
 
     is_dry_run: ClassVar[bool] = False  # A dry run writes nothing.
 
@@ -336,15 +326,10 @@ class WorkflowContext:
 
     @property
     def suspends_early(self) -> bool:
-        """Whether the run can be marked as suspended in the database before its workflow function has exited.
-
-        That lets a poll and the suspension share one commit. It isn't possible in these cases:
-
-        * Threads or asyncio tasks may still be running the workflow's code.
-        * The run is a Django task, which must first record that it is waiting.
-        * A signal receiver may reject the suspension.
-        """
+        """Whether the run may be suspended in the same commit as a poll, before its function has exited."""
         is_task = workflows.get(self.run.name).may_do_without_steps
+        # Threads and asyncio tasks may still be running the workflow's code, a Django task must first record
+        # that it is waiting, and a signal receiver may reject the suspension.
         return not (self.is_async or self.thread_calls or is_task or self.writer.has_receivers())
 
     @property
@@ -405,13 +390,10 @@ class WorkflowContext:
         return number, self.find(number, name)
 
     def take_number(self, *, waits: bool = True) -> StepNumber:
-        """Assign and return the next step number. If the workflow function must stop, raise the reason.
-
-        First wait for the run's earlier writes to commit. A call that does nothing but submit another write
-        can skip that wait with `waits=False`, because writes are committed in order.
-        """
+        """Assign and return the next step number. If the workflow function must stop, raise the reason."""
         if threading.get_ident() not in self.threads:
             raise exceptions.AnotherThread(self.run.id)
+        # A call that only submits another write can pass waits=False, because writes are committed in order.
         if self.pending_write is not None and (
             waits or self.pending_write.is_done or self.calls % MAX_UNWRITTEN == 0
         ):
@@ -435,11 +417,7 @@ class WorkflowContext:
         return recorded
 
     def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:
-        """Let an async workflow replay a call on the event loop instead of a thread, if that needs no query.
-
-        Return `operation`, the call's generator, wrapped in `NonBlocking` if so, and unchanged otherwise.
-        `numbers` are the call's step numbers, by default the most recently assigned one.
-        """
+        """Return `operation`, marked as safe for the event loop if it can be replayed without a query."""
         if not self.is_async:
             return operation
         rows = [self.history.get(number) for number in numbers or [self.numbering.last]]
@@ -447,15 +425,11 @@ class WorkflowContext:
         return NonBlocking(operation) if is_replay else operation
 
     def record(self, *writes: Checkpoint | Children, waits: bool = True, is_last: bool = False) -> Receipt:
-        """Hand checkpoints or new child runs to the writer, which saves them to the database.
+        """Submit checkpoints or new child runs to be saved, and return a `Receipt` that tracks the commit.
 
-        Return a `Receipt`, with which the caller can wait for the commit. In a sync workflow, this method
-        doesn't wait; the workflow's next durable call does. In an async workflow, it waits unless `waits` is
-        false. If the write fails, the workflow function is stopped.
-
-        Pass `is_last=True` if the run is about to finish, so that these writes and the run's result can be
-        saved in one transaction.
+        If the write fails, the workflow function is stopped.
         """
+        # `is_last` means that the run is about to finish, so its result can share the transaction.
         receipts = [Receipt(write, is_last=is_last) for write in writes]
         receipt = receipts[-1]
         try:
@@ -466,19 +440,17 @@ class WorkflowContext:
         if receipt.error is not None or (self.is_async and waits):
             self.await_commit(receipt)
         if not self.is_async:
-            self.pending_write = receipt
+            self.pending_write = receipt  # The next durable call waits for the commit.
         return receipt
 
     def commit(self, write: Write, suspension: Wait | None = None) -> Any:
-        """Submit a database write, wait for it to commit, and return its result or raise its error.
-
-        When polling, for example for a message, pass what the run is waiting for as `suspension`. If the wait
-        isn't over, the run may be suspended in the same commit, and this method then raises Suspended.
-        """
+        """Submit a database write, wait for it to commit, and return its result or raise its error."""
         receipt = Receipt(write, is_awaited=True)
         if suspension is None or not self.suspends_early:
             self.writer.submit(receipt)
             return receipt.wait()
+        # The write polls for what `suspension` describes, such as a message. If it finds nothing, the run may
+        # be suspended in the same commit.
         step = write.params.get("step") if isinstance(write, Change) else None
         ending = Receipt(
             Ending(self.fence, Waiting(suspension), is_optional=True, step=step), is_awaited=True
@@ -572,11 +544,8 @@ class WorkflowContext:
         return FailureOrigin(tuple(sorted(dropped)), LAST)
 
     def check_result_wanted(self, number: int) -> None:
-        """Raise an exception if this step's result must be discarded rather than recorded.
-
-        That is the case if the workflow function has cancelled the call. The same holds once `cancelled()`
-        has returned True, because the step may then have returned without finishing its work.
-        """
+        """Raise an exception if this step's result must be discarded because of a cancellation."""
+        # Once cancelled() has returned True, the step may have returned without finishing its work.
         if self.was_told_to_stop and self.broken_by is not None:
             raise self.broken_by
         if number in self.given_up:

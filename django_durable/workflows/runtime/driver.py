@@ -75,10 +75,8 @@ def _unwrap(context: WorkflowContext | None, result: Any) -> Any:
 def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = False, instead: str = "") -> Any:
     """Run a durable call and return its value, or return a coroutine if the caller must await it.
 
-    * `call` is the call's name, such as "sleep()".
-    * `begin` is a function that assigns the call's step numbers and returns the work to do. This numbers
-      calls in the order in which they are made.
-    * `instead` is the async variant for error messages to suggest. For "sleep()", it defaults to "asleep()".
+    `begin()` assigns the step numbers and returns the work to do. `call` and `instead` name the call and its
+    async variant in error messages, such as "sleep()" and "asleep()".
     """
     return hosting.call_package_code(_perform, call, begin, is_async=is_async, instead=instead)
 
@@ -93,6 +91,7 @@ def _perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool, ins
     if context is not None and context.is_async:
         if not is_awaited:
             raise exceptions.AwaitNeeded(call, instead or f"a{call}")
+        # Number the call now, not when it is awaited, so that concurrent calls are numbered in source order.
         return expect_await(context, call, _begin_async(context, call, begin))
     if is_awaited and (not is_async or (context is not None and is_on_loop())):
         coroutine = _adrive_freely(begin, context)
@@ -350,11 +349,7 @@ async def _await(context: WorkflowContext | None, request: Any, on_cancel: Calla
 
 
 def record_loss(error: BaseException, context: WorkflowContext | None) -> None:
-    """Keep a workflow function from catching an error such as Suspended and carrying on.
-
-    If `error` is in LOST or was caused by a deploy, store it on `context`, so that later durable calls raise
-    it again.
-    """
+    """If `error` must stop the workflow function, remember it so that later durable calls raise it too."""
     if context is None or context.broken_by is not None:
         return
     if isinstance(error, LOST) or is_deploy_error(error, context.run):

@@ -6,10 +6,6 @@
 * Never awaiting an async durable call.
 * Passing different arguments to a call during a replay.
 * Recording a very long history instead of calling `continue_as_new()`.
-
-A durable call raises an error in a thread that has a copy of the workflow function's context variables. Other
-threads can't be traced to a workflow, because Python doesn't record who started a thread. A call from one of
-them only logs a warning, and only if a workflow function is waiting for a thread at that moment.
 """
 
 from __future__ import annotations
@@ -104,11 +100,13 @@ logger = logging.getLogger("django_durable.bodies")
 
 def warn_if_thread_of_body() -> None:
     """Warn, once per workflow, if a workflow function seems to have started the current thread."""
+    # A thread with a copy of the workflow's context variables gets an error instead of this warning.
     if not sync_bodies or enclosing_workflow() is not None:
         return
     thread = threading.current_thread()
     if thread is threading.main_thread() or thread.name.startswith("durable-"):
         return
+    # Python doesn't record who started a thread, so look for a workflow function that is waiting for one.
     frames = compat.get_thread_frames()
     for thread_id, run in sync_bodies.copy().items():
         if run.name not in _warned and _body_waits_for_thread(frames.get(thread_id)):
@@ -185,11 +183,7 @@ def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
 
 
 def _has_steps(context: WorkflowContext, *, is_write: bool) -> bool:
-    """Return whether a Django task uses durable calls, so that a query outside a step deserves a warning.
-
-    For a write, any durable call that the task has made so far counts. For a read, only calls in the run's
-    history count, and enqueues are ignored.
-    """
+    """Return whether a Django task uses durable calls, which make its queries outside steps unsafe."""
     if is_write:
         return context.calls > 0
     return any(row.name not in ENQUEUES for row in context.history.values())
@@ -256,10 +250,7 @@ def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> 
 
 
 def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> None:
-    """Warn that a replayed call's arguments differ from the recorded ones.
-
-    In a dry run, add the call to `context.fit.changed_calls` instead.
-    """
+    """Report that a replayed call's arguments differ from the recorded ones."""
     line = find_project_line(compat.walk_stack(inspect.currentframe()))
     call = f"{title} ({line or UNKNOWN_LINE})"
     if context.is_dry_run:
@@ -269,15 +260,12 @@ def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> N
 
 
 def has_long_history(context: WorkflowContext) -> bool:
-    """Return whether the run's history is long enough to recommend continue_as_new().
-
-    If the run is only collecting the results of children that it started earlier, their checkpoints don't
-    count, because the history stops growing with the last result.
-    """
+    """Return whether the run's history is long enough to recommend continue_as_new()."""
     length = len(context.history)
     if length <= LONG_HISTORY:
         return False
     awaited = context.awaited
+    # Allow for a run that is only collecting its children's results, as its history will stop growing.
     return awaited.has_new_starts or length > LONG_HISTORY + awaited.replayed_starts * RECORDS_PER_CHILD
 
 

@@ -140,10 +140,7 @@ def _release_companion() -> None:
 
 
 def show_left_loop() -> None:
-    """Register the event loop that `hide_left_loop()` hid as this thread's running loop again.
-
-    Libraries such as Playwright leave a loop running, and need it when the project's code next calls them.
-    """
+    """Undo `hide_left_loop()`, so that a library such as Playwright finds its event loop still running."""
     if _here.hidden_loop is not None and compat.get_running_loop() is None:
         compat.set_running_loop(_here.hidden_loop)
         _here.hidden_loop = None
@@ -177,10 +174,7 @@ def call_package_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kw
 
 
 def call_project_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R:
-    """Call a sync function of the project, such as a step.
-
-    If a library has left an event loop running in this thread, make it visible again during the call.
-    """
+    """Call the project's sync code, restoring any event loop that it left running in this thread."""
     show_left_loop()
     try:
         return function(*args, **kwargs)

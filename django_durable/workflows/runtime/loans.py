@@ -1,8 +1,7 @@
 """Lends a run's worker slot to other runs while its code waits for the result of a task.
 
-A slot is a worker's capacity for one run. If waiting runs held all the slots, the tasks that they wait for
-could never start. `database.locks` frees slots in the same way during a wait for a lock. Unlike that module,
-this one frees the slot even if the run still holds a database connection or a process.
+If waiting runs held all the slots, the tasks that they wait for could never start. The slot is lent even if
+the run still holds a database connection or a process.
 """
 
 from __future__ import annotations

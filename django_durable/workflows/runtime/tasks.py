@@ -1,15 +1,6 @@
 """Tracks the asyncio tasks of an async workflow, handles cancelled calls, and suspends the run.
 
-A task is given its identity when it is created rather than at its first call, because tasks may reach their
-first calls in any order. The run is suspended once all its unfinished durable calls are waiting.
-
-A durable call may be cancelled by `asyncio.timeout()`, a failing TaskGroup or the workflow function itself.
-If that call returned a result in a replay, the workflow would take a different path. A replay therefore waits
-for the call to be cancelled again, and executes it only if that doesn't happen.
-
-`IgnoreControlFlow` keeps asyncio from logging exceptions such as Suspended as "never retrieved". It stays on
-the loop permanently, because asyncio logs them when a task is garbage collected, which is often after the
-execution has ended.
+The run is suspended once all its unfinished durable calls are waiting.
 """
 
 from __future__ import annotations
@@ -54,12 +45,7 @@ ITERATIONS_AFTER_WAIT = 3  # loop iterations before suspending, in which a branc
 
 
 class tasks_as_branches:
-    """A context manager that gives each asyncio task of a workflow its own sequence of durable calls.
-
-    It also cancels a workflow function that keeps waiting after its run has been suspended or stopped. Only
-    durable calls raise exceptions such as Suspended, so a function that is awaiting something else, such as
-    an `asyncio.Queue`, would otherwise hang.
-    """
+    """A context manager that gives each asyncio task of a workflow its own sequence of durable calls."""
 
     def __init__(self, context: WorkflowContext) -> None:
         task = asyncio.current_task()
@@ -107,14 +93,14 @@ class tasks_as_branches:
     def _cancel_if_unmoved(self, awaited: set[object], deadline: float) -> None:
         """Cancel a workflow function that is still waiting although its run has been suspended or stopped.
 
-        `awaited` holds the futures that its asyncio tasks were awaiting at that moment. If a task is now
-        awaiting something else, it may be cleaning up, so check again later, up to `deadline`.
+        Only durable calls raise Suspended, so a wait on an `asyncio.Queue`, for example, would never end.
         """
         if self._task.cancelling():
             return
         if self._list_awaited() <= awaited or time.monotonic() >= deadline:
             self._has_cancelled = self._task.cancel()
         else:
+            # A task is now awaiting something else, so it may be cleaning up. Check again later.
             self._cancel_soon(awaited, deadline)
 
 
@@ -135,6 +121,7 @@ class CountingTaskFactory:
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or run is None:
             return self._create_task(loop, work, **options)
+        # Identify the task now, because tasks may reach their first calls in any order.
         own = scope.numbering.start_task(scope, compat.get_coroutine_name(work))
         frames = [work.cr_frame] if inspect.iscoroutine(work) and work.cr_frame else []
         if not guards.find_project_line(frames):
@@ -163,12 +150,8 @@ class AsyncCall(NamedTuple):
 
 
 async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseException) -> None:
-    """Record that the workflow has cancelled this call, so that a replay expects the same cancellation.
-
-    Nothing is written if the call already has a checkpoint, or if the whole workflow function is ending.
-
-    `cancel` is the CancelledError. If it makes the run fail, a retry treats this call as the failed step.
-    """
+    """Record that the workflow has cancelled this call, so that a replay expects the same cancellation."""
+    # If the CancelledError makes the run fail, a retry treats this call as the failed step.
     context.record_failure(cancel, (call.number,))
     discard_result(context, call)
     if not context.is_ending and call.number not in context.history:
@@ -189,15 +172,13 @@ def _record(context: WorkflowContext, call: AsyncCall) -> None:
 
 
 async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
-    """Replay a cancelled call by waiting for the workflow to cancel it again, as with `asyncio.timeout()`.
-
-    If no cancellation comes in time, delete the recorded one and return, so that the call is executed after
-    all.
-    """
+    """Replay a cancelled call by waiting for the workflow to cancel it again, as with `asyncio.timeout()`."""
     recorded = json.loads(context.history[call.number].output or "{}")
     if recorded["call"] != call.title:
         context.fit.reject_call(call.number, recorded["call"], call.title)
+    # Returning a result would send the workflow down a different path than before.
     await asyncio.sleep(max(recorded["seconds"] - (time.monotonic() - context.began), 0) + MARGIN)
+    # The call wasn't cancelled this time, so delete its checkpoint and let it execute.
     await on_thread_uncancellable(lambda: _forget(context, call.number))
 
 
@@ -234,6 +215,8 @@ class IgnoreControlFlow:
 def ignore_control_flow(loop: asyncio.AbstractEventLoop) -> None:
     before = loop.get_exception_handler()
     if not isinstance(before, IgnoreControlFlow):
+        # The handler stays for good. asyncio logs "never retrieved" when a task is garbage collected, which
+        # is often after the execution has ended.
         loop.set_exception_handler(IgnoreControlFlow(before))
 
 

@@ -1,11 +1,7 @@
 """Runs blocking work on threads for async code, and keeps a run from ending while that work continues.
 
-A thread can't be interrupted, so a cancelled durable call waits for its thread to finish.
-
-A cancelled `asyncio.to_thread()` or `sync_to_async()` doesn't wait, and its function keeps running. That
-function must not overlap with what follows the run, such as its undo, its failure handler, or the next run
-under `ordered=True` or a concurrency limit. Each such call is therefore registered with `track_call()`, and
-the run waits for it in `wait_for_threads()`.
+Cancelling `asyncio.to_thread()` or `sync_to_async()` doesn't stop the thread. If the run didn't wait for it,
+the work could overlap with the run's undo, its failure handler, or the next run under a limit.
 """
 
 from __future__ import annotations
@@ -44,7 +40,7 @@ logger = logging.getLogger("django_durable.bodies")
 
 
 def track_call(call: Future[R]) -> Future[R]:
-    """Make the current run wait for this call on a thread before the run ends or is suspended."""
+    """Keep the current run from ending or being suspended until the future `call` is done."""
     if (context := enclosing_workflow()) is not None:
         context.thread_calls.add(call)
         call.add_done_callback(context.thread_calls.discard)
@@ -59,10 +55,7 @@ class TrackedThreads(tenants.TenantThreadPool):
 
 
 def track_temporary_loop() -> None:
-    """Make the current run wait for its `asyncio.to_thread()` calls, if it is on a temporary event loop.
-
-    The test helper `drain()` uses such a loop, for example.
-    """
+    """Make the run wait for its `asyncio.to_thread()` calls on a temporary event loop, as used in tests."""
     loop = asyncio.get_running_loop()
     if compat.is_temporary_loop(loop):
         loop.set_default_executor(TrackedThreads())
@@ -90,9 +83,7 @@ async def in_thread(work: Callable[[], R]) -> R:
 async def in_thread_to_completion(work: Callable[[], Any], on_cancel: Callable[[], None]) -> Any:
     """Run `work` on a thread and return its result.
 
-    If the caller is cancelled after `work` has started, call `on_cancel` at once, wait for `work` to finish,
-    and then raise CancelledError. If `work` raised a control-flow exception such as Superseded, raise that
-    instead.
+    If cancelled while `work` is running, call `on_cancel`, and let `work` finish before raising.
     """
     future: Future[Any] = Future()
     try:

@@ -1,15 +1,10 @@
-"""Implements in_batches(), which passes the rows of a queryset or a selection to a step, a batch at a time.
+"""Implements in_batches(), which passes model rows to a step, one batch at a time.
 
-Each in_batches() call takes two step numbers, m and n, and stores up to three rows in the run's history:
+Each call stores up to three checkpoints, so that a retry can delete a failure without losing its position:
 
-* Step m holds the cursor, the position reached in the rows. Every batch overwrites it.
-* Step n holds the final row count, or the error of the batch that failed.
-* Step -n holds the failed attempts of the current batch.
-
-A retry can thus delete the failure and keep the cursor.
-
-After a database failover, the cursor's row may exist but have lost its latest update. So instead of looking
-for the row, the writer checks which server committed the update (see `runs.ownership`).
+* The cursor, or position reached in the rows, under the call's first step number.
+* The final row count or the error, under its second step number, n.
+* The failed attempts of the current batch, under -n.
 """
 
 from __future__ import annotations
@@ -183,6 +178,8 @@ class BatchLoop:
             "queue": self.context.run.queue,
         }
         had_failures = had_failures or -self.number in self.context.history
+        # After a failover, the cursor's row may exist but have lost its latest update. So the writer checks
+        # which server committed the update, instead of looking for the row (see `runs.ownership`).
         evidence = Evidence.DELETION if had_failures else Evidence.SERVER
         rows = write(Change(self.context.fence, "insert_cursor", params, evidence))
         self.is_queue_paused = rows[0][0]
@@ -276,12 +273,10 @@ class BatchCall(RecordedStepCall):
         return value, error
 
     def _save_after_step(self) -> None:
-        """Record that a batch is done, on the same database connection that its step has used.
-
-        Without `synchronous_commit`, a crash of PostgreSQL may lose the step's commits. Such a crash also
-        breaks this connection, so this write fails and the batch is repeated.
-        """
+        """Record that a batch is done, on the same database connection that its step has used."""
         self.context.check_result_wanted(self.number)
+        # Without `synchronous_commit`, a crash of PostgreSQL may lose the step's commits. It would break this
+        # connection too, so this write would fail and the batch be repeated.
         with self.context.joining() as write, transaction(self.context.using):
             self.write_result(write, None)
 

@@ -124,20 +124,15 @@ class RecordedStepCall(StepCall):
         self.number = number
 
     def execute(self, first: ValueOrError | None = None) -> Operation:
-        """Call the step, retrying it if it fails, and record its result.
-
-        Return the step's value or, if it failed, a `Raised` tuple holding the exception.
-
-        Failed attempts from before a suspension or a crash count toward `max_attempts`. If the caller has
-        already made the first attempt, it passes that attempt's (value, error) as `first`.
-        """
-        if first is None:
+        """Call the step with retries, record the result, and return its value or its error in a `Raised`."""
+        if first is None:  # Otherwise the caller has made the first attempt, and passed its result.
             self.restart_clock()
             if self.step.undo:
                 self._undo = build_undo(self.context, self.number, self.step, self.call)
                 if self.step.limit_key is None:
                     self._store_undo()
             if row := self.context.history.get(-self.number):
+                # Failed attempts from before a suspension or a crash count toward `max_attempts`.
                 yield from self._resume(json.loads(row.output or "{}"))
         result = yield from self.run(first)
         if self.receipt is not None:
@@ -145,12 +140,7 @@ class RecordedStepCall(StepCall):
         return result
 
     async def execute_on_loop(self, on_cancel: Callable[[], None]) -> Any:
-        """Run an async step of an async workflow, and record its result.
-
-        Return the step's value or, if it failed, a `Raised` tuple holding the exception.
-
-        The work moves to a thread only if it may block, as recording a failure does.
-        """
+        """Run and record an async step on the event loop, using a thread only for work that may block."""
         context = self.context
         self.restart_clock()
         value, error = await self.attempt_async()
@@ -192,10 +182,9 @@ class RecordedStepCall(StepCall):
         return UserCodeRetryState(self.context.using, subject)
 
     def recover(self, error: BaseException) -> Operation:
-        """Return False if `error` counts as a failed attempt.
+        """Return whether to repeat the step without counting a failed attempt, and wait first if so.
 
-        Otherwise, wait until the step can be repeated and return True. That applies to Snooze, an outage, and
-        an atomic step's transaction conflict. An error that a deploy has caused is raised.
+        That applies after a Snooze, an outage, or an atomic step's transaction conflict.
         """
         context = self.context
         if isinstance(error, exceptions.Snooze):
@@ -265,14 +254,12 @@ class RecordedStepCall(StepCall):
         return self._wait(seconds, is_short=seconds <= settings().suspend_after)
 
     def _snooze(self, snooze: exceptions.Snooze) -> Operation:
-        """Wait for the delay of a Snooze.
-
-        Short delays are added up, so that a step that keeps snoozing eventually frees its slot.
-        """
+        """Wait for the delay that the step has requested by raising Snooze."""
         try:
             seconds = to_seconds("the delay of Snooze", snooze.delay)
         except exceptions.InvalidOption as invalid:
             raise exceptions.Fail(invalid) from invalid
+        # Add up the delays, so that a step that keeps snoozing briefly eventually frees its slot.
         self._snoozed += seconds
         self._retries.outages = 0
         return self._wait(seconds, is_short=seconds > 0 and self._snoozed <= settings().suspend_after)
@@ -331,11 +318,7 @@ class RecordedStepCall(StepCall):
         return f"the next attempt of step {self.step.name}"
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
-        """Write the step's checkpoint after its last attempt, and return the result for the workflow.
-
-        The result is the step's return value, or a `Raised` tuple holding the exception to raise. Both are
-        returned as a replay would load them from the checkpoint.
-        """
+        """Record the step's final value or error, and return it as a replay would load it."""
         context = self.context
         context.check_result_wanted(self.number)
         attempts = self.failures + 1 if error is None else self.failures
@@ -386,8 +369,7 @@ class RecordedStepCall(StepCall):
 def step_transaction(step: StepContext, using: str) -> Iterator[None]:
     """Open a transaction whose `on_commit()` callbacks count as part of the step.
 
-    Otherwise their durable calls would be recorded as calls of the workflow function, and a replay would not
-    make them.
+    A replay doesn't run the callbacks, so their calls must not be recorded as the workflow's own.
     """
     token = step_here.set(step)
     try:

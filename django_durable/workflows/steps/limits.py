@@ -126,18 +126,14 @@ def wait_in_place(key: str, cost: int, step: str) -> Operation:
 
 
 async def await_in_place(key: str, cost: int, step: str, unlimited: dict[str, float]) -> None:
-    """Wait in async code until the rate limit named `key` lets a step start, without suspending the run.
-
-    The wait doesn't count toward an enclosing step's timeout. `unlimited` caches the names that turned out to
-    have no limit, each for RECHECK seconds.
-    """
-    with untimed():
+    """Wait in async code until the rate limit named `key` lets a step start, without suspending the run."""
+    with untimed():  # The wait doesn't count toward an enclosing step's timeout.
         # Of the callers on this event loop that wait for one limit, only the first polls the database.
         async with _fronts.setdefault((asyncio.get_running_loop(), key), asyncio.Lock()):
             if time.monotonic() >= unlimited.get(key, -math.inf):
                 limit = await adrive(None, wait_in_place(key, cost, step), lambda: None)
                 if not limit.is_limited:
-                    unlimited[key] = time.monotonic() + RECHECK
+                    unlimited[key] = time.monotonic() + RECHECK  # Skip the query for this key until then.
 
 
 def _ask(request: StartRequest, using: str) -> Answer:

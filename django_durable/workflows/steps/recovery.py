@@ -16,10 +16,9 @@ from django_durable.workflows.steps.limits import check_run
 
 
 def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCodeRetryState) -> Operation:
-    """After an outage or a transaction conflict, wait until the failed code may succeed.
+    """Wait out an outage or a transaction conflict. Return whether to retry without using an attempt.
 
-    Return whether to repeat it without using an attempt. Raise if the run has been cancelled, has passed its
-    deadline, or must be left to another worker.
+    Raise if the run has been cancelled, has passed its deadline, or must be left to another worker.
     """
     if verdict.fault is Fault.INFRASTRUCTURE:
         return (yield from _wait_out_outage(context, verdict.cause, retries))

@@ -1,4 +1,4 @@
-"""The rows that in_batches() goes through: those that match a queryset, or those of a stored selection."""
+"""Reads the model rows for in_batches(), from a queryset or from a stored list of primary keys."""
 
 from __future__ import annotations
 
@@ -113,7 +113,7 @@ class MatchingRows:
 
 
 class SelectedRows:
-    """The model rows for `in_batches()` whose primary keys `enqueue_selection()` has stored with the run."""
+    """Supplies `in_batches()` with rows, using the primary keys that `enqueue_selection()` has stored."""
 
     def __init__(self, selection: Selection, context: WorkflowContext) -> None:
         self.selection = selection

@@ -199,8 +199,7 @@ class _SelfRecordingCall(RecordedStepCall):
 def retry_later(step: str, due: float, error: str) -> None:
     """Stop the run after a failed attempt, and send it to the back of its queue to retry at Unix time `due`.
 
-    `step` is the name of the failed step, and `error` is its serialized exception. When the retry replays
-    this call, it simply returns, even if an operator has started the retry early.
+    `step` is the name of the failed step, and `error` is its serialized exception.
     """
     context = required("retry_later()")
     run = context.run
@@ -213,7 +212,7 @@ def retry_later(step: str, due: float, error: str) -> None:
         cause = serializer.decode_error(error)
         report(Span("step.failed", facts | {"id": run.id, "workflow": run.name}, 0.0, cause))
     elif not (run.crashes and seconds) or context.is_dry_run or context.numbering.next in context.history:
-        return
+        return  # This is the retry itself, which an operator may have started early.
     is_short = seconds <= settings().suspend_after
     if is_short and not context.in_worker:  # drain() waits for a short sleep.
         time.sleep(seconds)
