@@ -1,9 +1,8 @@
 """Imports the `workflows` and `tasks` modules of the installed apps.
 
-Installing this package must not stop a project from starting. A `tasks` module may belong to another queue,
-and may be importable only after the URLconf, as it is in Celery's workers. So a module is imported during
-`django.setup()` only if it is likely to be meant for this package. Any other module, and any that fails at
-that point, is postponed until its declarations are needed.
+Modules that seem to be meant for this package are imported during `django.setup()`. The others, and any that
+fail, are imported when needed, so that they can't stop the project from starting. For example, Celery tasks
+may be importable only after the URLconf.
 """
 
 from __future__ import annotations
@@ -112,13 +111,14 @@ def _find_modules() -> Iterator[str]:
 
 
 def _uses_package(name: str) -> bool:
-    """Return whether the module or one of its submodules mentions this package, or has no source to check."""
+    """Guess whether a module that isn't imported yet uses django_durable, by searching its source code."""
     if name in sys.modules or (spec := find_spec(name)) is None:
         return False
     folders = spec.submodule_search_locations or ()
     files = [Path(spec.origin)] if spec.origin else []
     files += [file for folder in folders for file in Path(folder).rglob("*.py")]
     try:
+        # If there is no source to search, assume that it does.
         return any(file.suffix != ".py" or PACKAGE.encode() in file.read_bytes() for file in files)
     except OSError:
         return True

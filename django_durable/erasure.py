@@ -42,12 +42,9 @@ class Report(TypedDict):
 
 
 class Progress(Report):
-    """The internal state of an `erase()` call, from which its public `Report` is built.
+    """The internal state of an `erase()` call, from which its public `Report` is built."""
 
-    Here, `row_deleted` only means that `delete()` needn't be called on the person's row again. After a soft
-    delete, the row is still in the database, so `row_exists` is True as well.
-    """
-
+    # After a soft delete, both `row_deleted` and `row_exists` are true.
     row_exists: NotRequired[bool]  # Version 0.5.0 didn't record it.
 
 
@@ -141,11 +138,7 @@ def _is_complete(report: Progress) -> bool:
 
 
 def _list_pending(kept: dict[str, str]) -> list[str]:
-    """Return the ids of the runs that the erasure has kept so far but must still delete.
-
-    `kept` maps run ids to the reason why each was kept. Runs that are shared with other people or belong to
-    them are left out.
-    """
+    """Return the ids of the runs that `erase()` still has to delete, omitting those of other people."""
     return [run for run, reason in kept.items() if reason not in (Kept.SHARED, Kept.READER, Kept.HOLDER)]
 
 
@@ -163,12 +156,9 @@ def _cancel(keys: Sequence[str], ids: Collection[str], caller: str | None, using
 def _delete_unless_held(
     row: models.Model, keys: Sequence[str], ids: Collection[str], caller: str | None
 ) -> dict[str, str]:
-    """Delete the person's row, unless a run still needs it or a row to which the delete would cascade.
-
-    Return the runs that prevent the delete, as {run id: reason}. For example, a run may belong to someone
-    else, or need the row to undo one of its steps.
-    """
+    """Delete the person's row unless runs still need it. Return those runs as {run id: reason}."""
     database = router.db_for_write(row._meta.model, instance=row)
+    # Runs may also need the rows to which the delete would cascade.
     rows = list(compat.iter_cascade(row, database))
     pks = {build_key(model, pk, database): pk for model, pk in rows}
     cascade = list(pks)

@@ -78,10 +78,9 @@ def is_expected(error: BaseException | None) -> bool:
 
 
 def get_sentry_scope() -> Any:
-    """Return Sentry's current isolation scope, which holds tags and breadcrumbs, or None without Sentry.
+    """Return Sentry's current isolation scope, creating it if necessary, or None if Sentry isn't in use.
 
-    Sentry creates the scope on first use. Call this before a workflow function starts, so that all its steps
-    share the same scope.
+    Call this before a workflow function starts, so that its steps share their tags and breadcrumbs.
     """
     get_scope = getattr(sys.modules.get("sentry_sdk"), "get_isolation_scope", None)
     return None if get_scope is None else get_scope()

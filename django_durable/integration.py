@@ -112,9 +112,6 @@ __all__ = [
 
 
 def insert_run(job: Enqueuer[..., Any], /, **kwargs: Any) -> None:
-    """Enqueue a run from inside a step, without checking that this worker still owns the step's run.
-
-    The step must have made that check already. `job` is the workflow to enqueue, with its options.
-    """
+    """Enqueue a run from inside a step. The caller must have checked that this worker still owns the step."""
     name = job.declaration.name
     enqueue_one(name, job.options, encoded(name, ((), kwargs)))

@@ -1,9 +1,8 @@
 """Configures and formats a worker's log, including the records of the project's own steps.
 
-Each record that the package logs has an `event` attribute, and one for each fact about the operation.
-Arguments and results are never logged. Error messages are logged, subject to DURABLE["REDACT"].
-
-Filters on the package's loggers escape control characters, so escaping works with any handler and formatter.
+Arguments and results are never logged, and error messages are subject to DURABLE["REDACT"]. The package's
+records carry their details as attributes, such as `event`. Filters escape control characters, so any handler
+is safe to use.
 """
 
 from __future__ import annotations
@@ -74,9 +73,7 @@ class LogLine(NamedTuple):
 def configure(verbosity: int | None, style: str | None, stream: TextIO | None = None) -> Callable[[], None]:
     """Configure logging for the package and the project's code, and return a function that undoes it.
 
-    The project's LOGGING setting applies unless the command line overrides it: `verbosity` sets the level,
-    and `style` replaces the console handlers. If LOGGING has no handler for these records, they go to
-    `stream`.
+    `verbosity` and `style` come from the command line, and override the LOGGING setting.
     """
     task_loggers = [logging.getLogger(name) for name in TASK_LOGGERS]
     before = [(logger, logger.level, logger.handlers[:]) for logger in (package, everything, *task_loggers)]
@@ -133,17 +130,14 @@ def connect() -> Callable[[], None]:
 
 
 def _escape(record: logging.LogRecord) -> bool:
-    """Escape control characters in a record's attributes, message and traceback. Always return True.
-
-    A message without control characters is left alone, so that error trackers can still group records by
-    their format string.
-    """
+    """A logging filter that escapes control characters in a record's attributes, message and traceback."""
     attributes = vars(record)
     for name in attributes.keys() - PLAIN:
         if isinstance(attributes[name], str):
             attributes[name] = escape_controls(attributes[name])
     # Logging must not raise. The handler reports a record that cannot be formatted.
     with suppress(Exception):
+        # Leave other messages alone, so that error trackers can group them by their format string.
         if CONTROLS.search(message := record.getMessage()):
             is_multiline = not _is_own(record) or (bool(record.args) and "\n" in f"{record.msg}")
             record.msg = escape_controls(message, newline=CONTINUED if is_multiline else "\\n")
@@ -160,10 +154,7 @@ def _is_own(record: logging.LogRecord) -> bool:
 
 
 def _get_own_text(error: BaseException) -> str:
-    """Return an error's type name, message and notes as one string, to check for control characters.
-
-    For a SyntaxError, also include the file name and the invalid line.
-    """
+    """Return the text that a traceback prints for this error, apart from its frames and causes."""
     where = (error.filename, error.text, error.msg) if isinstance(error, SyntaxError) else ()
     notes = getattr(error, "__notes__", None)
     parts = (*where, *(notes if isinstance(notes, list | tuple) else ()))
@@ -216,7 +207,7 @@ def _describe_run(span: Span) -> LogLine:
 
 
 def _describe_outcome(outcome: object) -> tuple[int, str, str]:
-    """Return the log level, the label and the explanation of an outcome."""
+    """Return (log level, label such as "cancelled", details) for the way in which a run stopped executing."""
     match outcome:
         case Completed():
             return logging.INFO, "succeeded", ""
@@ -373,7 +364,7 @@ class TextLines(logging.Formatter):
 
 
 class JSONLines(logging.Formatter):
-    """Formats a record as one line of JSON: at (UTC), level, logger, message and extra attributes."""
+    """Formats a log record, including its extra attributes, as one line of JSON."""
 
     def format(self, record: logging.LogRecord) -> str:
         extra = {key: value for key, value in vars(record).items() if key not in PLAIN and value != ""}

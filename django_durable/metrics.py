@@ -175,7 +175,7 @@ class SharedMetrics(Collector):
                 yield metric
 
     def restricted_registry(self, names: Collection[str]) -> SharedMetrics:
-        """Select samples by name. The server calls this for a request with `name[]`."""
+        """Return only the metrics with these names. prometheus_client calls this for a filtered request."""
         return SharedMetrics(names)
 
 

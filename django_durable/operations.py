@@ -2,12 +2,6 @@
 
 A backfill is a workflow that updates existing rows. Both operations do nothing if no row needs updating, so
 new installations and test databases need no worker.
-
-DURABLE["RETENTION"] deletes a backfill's run only if it has succeeded. A missing run has therefore succeeded,
-was never needed, or was deleted on purpose.
-
-A project's migrations may run before this package's. If the package's tables aren't up to date yet, the
-backfill is noted in `django_migrations`, and its run is enqueued on `post_migrate` once they are.
 """
 
 from __future__ import annotations
@@ -54,16 +48,14 @@ _started: WeakKeyDictionary[Any, set[str]] = WeakKeyDictionary()  # backfill nam
 
 
 class BackfillOperation(Operation):
-    """The base class of `StartBackfill` and `RequireBackfill`.
+    """The base class of `StartBackfill` and `RequireBackfill`, which must stay in separate migrations.
 
-    A backfill is a run of `workflow` that updates the existing rows of `model_name`, a model in the
-    migration's app. `condition` is a Q object that matches the rows which still need updating. If it is
-    omitted, any row may need updating. If it is given, `RequireBackfill` fails while any row matches,
-    regardless of the run's status.
+    * `model_name`: the model to update, in the migration's app.
+    * `workflow`: the workflow that updates it. Its queue must be in the model's database.
+    * `condition`: a Q object for the rows that still need updating. If it is given, `RequireBackfill` fails
+      while any row matches, whatever the run's status.
 
-    The workflow's queue must be in the model's database. The run's id is "backfill:" followed by the
-    workflow's name. With django-tenants and its context hook, each schema gets a run. The two operations
-    can't be squashed into one migration, because a worker has to run between them.
+    The run's id is "backfill:<workflow>". With django-tenants and its context hook, each schema gets a run.
     """
 
     category = OperationCategory.PYTHON
@@ -121,6 +113,7 @@ class StartBackfill(BackfillOperation):
         if _has_current_tables(connection):
             _enqueue(name, connection)
         else:
+            # This package's migrations haven't all run yet. Enqueue the run on post_migrate, once they have.
             MigrationRecorder(connection).record_applied(POSTPONED, name)
         _started.setdefault(schema_editor, set()).add(name)
 
@@ -156,6 +149,8 @@ class RequireBackfill(BackfillOperation):
                 f"The backfill {self.workflow!r} has not started yet. Run `manage.py migrate durable "
                 f"--database {connection.alias}` to start it. {WAIT} Then run migrate again."
             )
+        # DURABLE["RETENTION"] deletes a backfill's run only if it has succeeded. A missing run has therefore
+        # succeeded, was never needed, or was deleted on purpose.
         if (status := _read_status(run_id, connection)) not in (None, Status.SUCCESS):
             raise CommandError(
                 f"The backfill {self.workflow!r} is incomplete (run {run_id}: {LABELS[status].lower()}). "
@@ -169,7 +164,7 @@ class RequireBackfill(BackfillOperation):
             )
 
     def _find_start(self) -> str:
-        """Return the app and name of the migration that starts the backfill, or raise CommandError."""
+        """Return "<app> <name>" of the migration with the matching `StartBackfill`, or raise CommandError."""
         for migration in MigrationLoader(None).disk_migrations.values():
             own = [each for each in migration.operations if getattr(each, "workflow", None) == self.workflow]
             if own and all(isinstance(each, StartBackfill) for each in own):

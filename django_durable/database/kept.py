@@ -1,11 +1,10 @@
 """Lets a worker's threads reuse their database connections from one run to the next.
 
-Each thread that executes runs keeps one connection to each database, because connecting takes longer than a
-short run. It calls `refresh_connections()` before each run, and `reset_connections()` after it.
+Connecting takes longer than a short run, so each thread keeps one connection to each database. It calls
+`refresh_connections()` before each run, and `reset_connections()` after it.
 
-With CONN_MAX_AGE = 0, a reused connection has to behave like a new one, so `connection_created` is sent again
-before each run's first query. With other values, the signal is sent again only if resetting the session has
-undone what its receivers did.
+`connection_created` is sent again whenever a reset undoes the work of its receivers. With CONN_MAX_AGE = 0,
+it is sent before each run's first query, as it would be for a new connection.
 """
 
 from __future__ import annotations
@@ -331,10 +330,7 @@ def _is_ended_by_server(connection: BaseDatabaseWrapper) -> bool:
 def keep_connections(guard: WaitGuard) -> None:
     """Make this thread reuse its database connections from one run to the next.
 
-    From now on, its queries also wait instead of failing if the database has no free connection.
-
-    `guard()` returns a context manager that is entered for each such wait. It yields a function that raises
-    an exception if the wait should be abandoned.
+    If no connection is free, its queries will wait for one instead of failing.
     """
     _here.guard = guard
     for alias in connections:
@@ -383,13 +379,9 @@ def refresh_connections() -> None:
 
 
 def expire_set_up() -> None:
-    """Make this thread's next query send Django's `connection_created` signal again.
+    """Make this thread's next query send `connection_created` again, as a new connection would.
 
-    The signal's receivers may depend on the run's context, such as its tenant. If the package made a query
-    before it restored that context, they were called too early.
-
-    This affects only connections that are pooled or have CONN_MAX_AGE = 0. It skips any with an open
-    transaction, an open cursor or changed session state.
+    Call this after restoring a run's context, such as its tenant, which the signal's receivers may depend on.
     """
     for kept in _list_open():
         if kept.is_short_lived and kept.is_spare:
@@ -428,13 +420,10 @@ def reset_connections() -> None:
 
 
 def close_idle_connections(*, expects_run: bool) -> None:
-    """Close this idle thread's connections if another thread needs one, or if CONN_MAX_AGE is 0.
-
-    Pass `expects_run=True` if this thread will execute the worker's next run. Its connections may then stay
-    open for MAX_IDLE seconds even though CONN_MAX_AGE is 0.
-    """
+    """Close this idle thread's connections if another thread needs one, or if CONN_MAX_AGE is 0."""
     refresh_connections()
     for kept in _list_open():
+        # The thread that will execute the worker's next run may keep its connections a little longer.
         is_needed = expects_run and time.monotonic() - kept.idle_since < MAX_IDLE
         if is_connection_wanted() or (kept.is_short_lived and not is_needed):
             kept.close()
@@ -451,10 +440,7 @@ def lend_connections() -> None:
 
 
 def close_spare_connections() -> bool:
-    """Close all of this thread's connections if the current run can do without them. Return whether it can.
-
-    Nothing is closed if any connection has an open transaction, an open cursor or changed session state.
-    """
+    """Close this thread's connections, unless the run still needs one. Return False if it does."""
     opened = _list_open()
     if not all(kept.is_spare for kept in opened):
         return False
@@ -488,12 +474,10 @@ def close_all() -> None:
 
 
 def cut_kept_connections(using: str, opened_before: float) -> None:
-    """Shut down the sockets of the connections to this database that threads reuse between runs.
-
-    Only connections opened before the monotonic time `opened_before` are affected.
-    """
+    """Shut down the sockets of the reused connections to a database, as after a failover."""
     for kept in list(_kept):
         session = kept.session
+        # Both times come from time.monotonic().
         if kept.connection.alias == using and session is not None and session.opened_at < opened_before:
             cut(kept.connection.connection)
 
@@ -516,11 +500,7 @@ connection_created.connect(_track_connection, dispatch_uid="django_durable.datab
 
 
 def wait_for_two_connections(using: str, pool: Any) -> None:
-    """Wait until two database connections are free in `pool`, or on the server if there is no pool.
-
-    Call this before retrying user code that failed because a thread that it started couldn't connect. The
-    retry needs one connection for that thread, and one for the calling thread.
-    """
+    """Wait until two database connections are free: one for a run, and one for a thread that it starts."""
     if _here.guard is None:
         return
     close_spare_connections()

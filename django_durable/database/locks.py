@@ -1,11 +1,8 @@
 """Keeps a worker from stalling on rows that the application's transactions have locked.
 
-The worker's SQL either skips a locked row, or gives up after PATIENCE seconds (see `short_lock_waits()`).
-Only the run or schedule that needs the row is retried later, and `report_lock()` logs the blocking
-transaction.
-
-While a run waits, it *steps aside*: it closes its database connections and frees its worker slot for another
-run. A run that can't close its connections, for example inside an atomic step, keeps its slot.
+The worker's SQL either skips a locked row, or times out quickly and is retried later. Meanwhile, the blocked
+run *steps aside*: it closes its connections and lets another run use its worker slot. It can't do that while
+it needs a connection, as in an atomic step.
 """
 
 from __future__ import annotations
@@ -37,7 +34,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Pool(Protocol):
-    """A thread pool in which a thread can give up its slot to another while it waits for a lock."""
+    """The interface of a thread pool that can start other work while one of its threads waits for a lock."""
 
     size: int
     aside: int
@@ -77,12 +74,9 @@ def get_slot_pool() -> Pool | None:
 
 
 def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
-    """Return a context manager that frees this thread's worker slot for another run during a long wait.
-
-    Pass `keeps_process=True` if the run keeps a child process alive while it waits. To limit the number of
-    such processes, the slot is then freed only if fewer runs are waiting than the worker has slots.
-    """
+    """Return a context manager that frees this thread's worker slot for another run during a long wait."""
     pool = get_slot_pool()
+    # Limit the number of child processes that waiting runs keep alive.
     if pool is None or (keeps_process and pool.aside >= pool.size):
         return nullcontext()
     return pool.step_aside()
@@ -90,11 +84,9 @@ def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
 
 @contextmanager
 def short_lock_waits(using: str | None) -> Iterator[None]:
-    """Within the block, make the package's SQL give up waiting for a lock after PATIENCE seconds.
+    """Give the package's SQL a short lock timeout within the block, in transactions on this database.
 
-    This applies inside transactions on the database `using`, and never to the project's own queries.
-
-    Pass `using=None` to restore the usual timeouts, for example around a signal receiver.
+    Passing None restores the usual timeout. The project's own queries are never affected.
     """
     token = statements.impatient_on.set(using)
     try:
@@ -104,12 +96,8 @@ def short_lock_waits(using: str | None) -> Iterator[None]:
 
 
 def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], bool]) -> None:
-    """Wait for a database write to finish, freeing this thread's worker slot if a lock blocks the write.
-
-    `wait(seconds)` waits at most that long, and returns whether the write has finished. `is_blocked()`
-    returns whether a lock is blocking it.
-    """
-    is_done = wait(PATIENCE)
+    """Wait for a database write to finish, freeing this thread's worker slot if a lock blocks the write."""
+    is_done = wait(PATIENCE)  # Like Event.wait(), this takes a timeout in seconds.
     while not is_done and not is_blocked():
         is_done = wait(PATIENCE)
     if is_done:
@@ -122,11 +110,7 @@ def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], boo
 def retry_while_locked(
     attempt: Callable[[], R], using: str, run_id: str | None, check: Callable[[], None] = lambda: None
 ) -> R:
-    """Call `attempt()` until it no longer times out on a database lock, and return its result.
-
-    `attempt` must execute a whole transaction. Between attempts, this thread frees its worker slot for other
-    runs. It calls `check()` before each retry, which may raise an exception to give up.
-    """
+    """Call `attempt()`, a whole transaction, until it doesn't time out on a lock. Return its result."""
     if connections[using].in_atomic_block:
         with short_lock_waits(None):
             return attempt()
@@ -145,7 +129,7 @@ def retry_while_locked(
         share = 0.0 if pool is None else 2 * PATIENCE * pool.aside / pool.size
         with step_aside():
             time.sleep(BACKOFF.delay(failures) + share)
-        check()
+        check()  # This may raise an exception to stop retrying.
     raise AssertionError("unreachable")
 
 
@@ -169,12 +153,9 @@ def describe_holders(holders: list[Holder] | None) -> str:
 
 
 def report_lock(kind: str, name: str | None, using: str, *, is_certain: bool = True) -> None:
-    """Log a warning that names the transaction whose locks are blocking the worker.
+    """Log which transaction is blocking the worker, unless that has just been logged.
 
-    `kind` and `name` say what is blocked, such as "Run" and the run's id. Each transaction is logged once for
-    each `kind`.
-
-    With `is_certain=False`, log only if PostgreSQL confirms that a session is waiting for the transaction.
+    `kind` and `name` say what is blocked, such as "Run" and the run's id.
     """
     now = time.monotonic()
     checked_at, logged = _reports.get((using, kind), (-LONG_LOCK, None))

@@ -44,7 +44,7 @@ _rejections: dict[str, Rejection] = {}  # by alias
 
 
 def is_rejected(using: str) -> bool:
-    """Return whether the latest login was rejected."""
+    """Return whether the database rejected this process's credentials the last time it tried to connect."""
     return using in _rejections
 
 
@@ -60,10 +60,7 @@ def get_lockout(using: str) -> Rejection | None:
 
 
 def adopt_lockout(error: LockedOut) -> None:
-    """Record that the database rejects this worker's login, because it rejected that of a child process.
-
-    The worker and the processes that execute its tasks use the same credentials.
-    """
+    """Treat a child process's rejected database login as the worker's own, since they share credentials."""
     _rejections[error.using] = error.rejection
 
 

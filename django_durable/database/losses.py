@@ -21,14 +21,11 @@ _stale: WeakSet[Error] = WeakSet()
 
 
 class _ConnectionCount:
-    """Counts how often this thread has connected to one database, in order to detect a lost connection.
-
-    If `opened` exceeds `expected`, Django has reconnected although nothing was closed on purpose.
-    """
+    """Counts how often this thread has connected to one database, in order to detect a lost connection."""
 
     def __init__(self) -> None:
         self.opened = 0
-        self.expected = 1
+        self.expected = 1  # Any more than this means that Django has replaced a lost connection.
         self.last: BaseDatabaseWrapper | None = None  # cached, because Django's lookup is slow
 
 
@@ -82,10 +79,7 @@ def is_stale(error: BaseException) -> bool:
 
 
 def record_disruption(using: str, moment: float | None = None) -> None:
-    """Record that the worker itself lost a database connection at the monotonic `moment`, by default now.
-
-    A step that loses its connection at about the same time isn't to blame, so it doesn't use up its retries.
-    """
+    """Record when the worker itself lost a database connection, so that no step is blamed for it."""
     _disrupted_at[using] = time.monotonic() if moment is None else moment
 
 

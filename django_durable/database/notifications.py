@@ -1,16 +1,6 @@
 """Uses PostgreSQL's NOTIFY to tell workers about new work, which they would otherwise find by polling.
 
-The payload is a *subject*, which tells workers what to check. Each subject is followed by an empty payload,
-the only kind that releases before 0.4 understand. An empty payload on its own comes from such a release, and
-makes workers check everything.
-
-Notifications are sent after the caller's commit, in a separate transaction that writes nothing. That is
-because a transaction that has notified holds a global lock while it commits, even while it waits for the disk
-and for replicas. Such transactions can commit only one at a time.
-
-Each process sends at most about PER_SECOND notifications a second, and drops the rest. The throttle applies
-at commit time, so a notification is only ever dropped right after a burst of delivered ones. Listeners
-recognize such a burst, and poll once more when it has ended.
+Each notification's payload is a *subject*, such as "timers", which tells the workers what to check.
 """
 
 from __future__ import annotations
@@ -33,6 +23,8 @@ TIMERS = "timers"  # A delay, a deadline or the next ordered run may be due earl
 RUNS_AND_TIMERS = "runs and timers"
 ANYTHING = "anything"  # This includes the settings of queues.
 
+# Each process drops notifications beyond this rate. That only happens right after a burst of delivered ones,
+# so listeners poll once more when a burst has ended.
 PER_SECOND = 10
 # The seconds after a burst in which notifications may be dropped: the time to gain a permit, and a margin.
 MAX_SILENCE = 3 / PER_SECOND
@@ -53,7 +45,7 @@ class Throttle:
         return self.rate * (1 - max(0.0, self._full_at - time.monotonic()))
 
     def take(self, count: int = 1) -> None:
-        """Count `count` notifications against the rate limit. Any that exceed the limit aren't counted."""
+        """Take `count` tokens from the bucket, or all that are left if there are fewer."""
         with self._lock:
             now = time.monotonic()
             self._full_at = min(max(self._full_at, now) + count / self.rate, now + 1)
@@ -69,18 +61,17 @@ def notify_workers(using: str, subject: str = RUNS_AND_TIMERS) -> None:
     `subject` tells them what to check for, such as new runs or due timers.
     """
     if settings().notify:
+        # A transaction that has notified holds a global lock while its commit waits for the disk and for
+        # replicas. So notify in a separate transaction, which writes nothing.
         _call_on_commit(_AfterCommit(using, subject))
 
 
 def parse_subjects(payloads: Sequence[str]) -> set[str]:
-    """Return the set of subjects, such as RUNS or TIMERS, that these notifications ask a worker to check.
-
-    Unknown payloads are ignored. An empty payload that doesn't follow a subject counts as ANYTHING, because
-    that is all that releases before 0.4 send.
-    """
+    """Return what these notifications ask a worker to check, as a set of constants such as RUNS or TIMERS."""
     subjects = set()
     follows_subject = False
     for payload in payloads:
+        # An empty payload on its own comes from a release before 0.4.
         if not payload and not follows_subject:
             subjects.add(ANYTHING)
         follows_subject = payload.startswith(READY) or payload in (RUNS, TIMERS, RUNS_AND_TIMERS, ANYTHING)
@@ -120,4 +111,5 @@ def _send(using: str, subject: str) -> None:
     """Send the workers a PostgreSQL notification now, with `subject` as its payload."""
     # This reads no table, so it doesn't need the planner settings that statements.send() adds.
     with connections[using].cursor() as cursor:
+        # This also sends an empty payload, the only kind that releases before 0.4 understand.
         cursor.execute(sql.load("notify_workers"), {"notify": subject})

@@ -1,13 +1,7 @@
 """Turns frequently used SQL into prepared statements, so that PostgreSQL doesn't plan it every time.
 
-For a query of a few rows, planning takes as long as executing. So a statement that a connection sends twice
-in a short time is prepared with a generic plan. One plan is enough, because each statement in sql/ uses the
-same index whatever its parameters. Since tables grow, plans expire. They also never use a sequential scan,
-which PostgreSQL would choose while a table is nearly empty.
-
-Nothing is prepared behind a pooler such as PgBouncer, or in a psycopg pool that resets its sessions, because
-the next transaction might not find the prepared statement. To detect a pooler, the process id that was
-reported on connecting is compared with the server's.
+For a query of a few rows, planning takes as long as executing. One generic plan is enough, because each
+statement in sql/ uses the same index whatever its parameters.
 """
 
 from __future__ import annotations
@@ -34,20 +28,19 @@ UNUSABLE = frozenset({MISSING, "0A000", "42P05"})  # missing, changed result typ
 # Transaction states of libpq.
 IDLE = 0
 IN_ERROR = 3
+# Plans expire because tables grow. For the same reason they never use a sequential scan, which PostgreSQL
+# would choose while a table is nearly empty.
 LIFETIME = 5.0  # seconds
 LONG_LIFETIME = 60.0
 _PARAMETER = re.compile(r"%\((\w+)\)s")
 
 
 class Prepared(NamedTuple):
-    """The SQL that prepares (`make`), executes (`use`) and deallocates (`drop`) the statement `text`.
-
-    `use` has the same named placeholders as `text`.
-    """
+    """An SQL statement, with the PREPARE, EXECUTE and DEALLOCATE commands for it."""
 
     text: str
     make: str
-    use: str
+    use: str  # has the same named placeholders as `text`
     drop: str
 
     @classmethod
@@ -77,10 +70,7 @@ class PreparedStatements:
         self._is_direct: bool | None = None if may_keep else False
 
     def get_texts(self, names: Iterable[str]) -> dict[str, str]:
-        """Return {statement name: SQL to send}, where the SQL is an EXECUTE if the statement is prepared.
-
-        First prepare any of these statements that the connection has already sent recently.
-        """
+        """Return the SQL to send for each named statement, using a prepared statement if it is sent often."""
         texts = {name: sql.load(name) for name in names}
         if self._is_direct is False or self._raw.pgconn.transaction_status == IN_ERROR:
             return texts  # A failed transaction rejects PREPARE and DEALLOCATE too.
@@ -104,6 +94,8 @@ class PreparedStatements:
         return texts
 
     def _prepare(self, plans: dict[str, Prepared]) -> dict[str, str]:
+        # Behind a pooler such as PgBouncer, the next transaction might not find the prepared statement. A
+        # pooler reports a process id that differs from the server's.
         if self._is_direct is None:
             row = self._raw.execute(sql.load("select_server_process")).fetchone()
             self._is_direct = row is not None and row[0] == self._raw.info.backend_pid

@@ -33,10 +33,7 @@ def count_or_estimate(rows: QuerySet[Any, Any]) -> int:
 
 
 def unindexed(**lookups: Any) -> Func:
-    """Return a condition for `filter()` that matches `lookups`, but for which PostgreSQL can't use an index.
-
-    This makes the planner choose an index for the query's other conditions.
-    """
+    """Wrap filter lookups so that PostgreSQL can't use an index for them, and picks another index instead."""
     return Coalesce(Q(**lookups), False, output_field=BooleanField())
 
 

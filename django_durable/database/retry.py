@@ -88,11 +88,9 @@ def transaction(using: str, *, durable: bool = False) -> Iterator[None]:
 
 @contextmanager
 def bounded_transaction(using: str) -> Iterator[None]:
-    """Open a transaction that times out if a statement takes too long, or if the client leaves it idle.
-
-    The idle timeout keeps a frozen process from holding locks. It isn't set if the caller already has a
-    transaction open, because that one may be idle for a good reason.
-    """
+    """Open a transaction that times out if a statement takes too long, or if the client leaves it idle."""
+    # The idle timeout keeps a frozen process from holding locks. A transaction that the caller opened is
+    # exempt, because it may be idle for a good reason.
     idle = None if is_in_transaction(using) else str(IDLE_TIMEOUT)
     with transaction(using):
         statements.fetch("set_statement_timeout", {"statement": str(STATEMENT_TIMEOUT), "idle": idle}, using)
@@ -102,8 +100,8 @@ def bounded_transaction(using: str) -> Iterator[None]:
 class RetryState:
     """Decides whether to repeat a failed transaction, and when.
 
-    Outages and timeouts are retried indefinitely. Conflicts are limited, because a trigger or the called code
-    may conflict every time.
+    It retries indefinitely after outages and timeouts. After a conflict, such as a deadlock, it retries a
+    limited number of times, because a trigger or the called code may cause one every time.
     """
 
     def __init__(self, using: str) -> None:
@@ -154,25 +152,19 @@ class RetryState:
 
 
 class UserCodeRetryState(RetryState):
-    """Decides whether and when to retry a step or a workflow function that a database outage interrupted.
-
-    If the database is down, the code is retried when it comes back, however long that takes.
-
-    If the database is up, the code may have caused the error, for example by killing its own connection or
-    exhausting the server's memory. It may fail in this way only MAX_LOSSES times.
-
-    `subject` names the step or workflow in log messages. The errors are classified by `workflows.faults`.
-    """
+    """Decides whether and when to retry a step or a workflow function that a database outage interrupted."""
 
     def __init__(self, using: str, subject: str) -> None:
         super().__init__(using)
-        self.subject = subject
+        self.subject = subject  # the step or workflow, for log messages
         self._lost_at = math.inf
 
     def after_outage(self, error: BaseException) -> float | None:
         was_down = wait_for_database(self.using)
         if was_down:
             return 0.0
+        # The database is up, so the code may have caused the error, for example by killing its own connection
+        # or exhausting the server's memory. Such failures get a limited number of retries.
         is_server_full = is_own_error(error, ErrorKind.SERVER_FULL)
         # Start counting again if the worker's own queries have failed too, as when a pooler restarts.
         is_widespread = is_server_full or is_disrupted_since(self._lost_at, self.using)
@@ -239,12 +231,7 @@ def is_transient(error: BaseException) -> bool:
 
 
 def is_outage(error: BaseException, using: str) -> bool:
-    """Return whether `error` was caused by an outage of the database `using`.
-
-    An outage means that the server is read-only or out of resources, or that this thread lost its connection
-    (even if Django has since reconnected). A database exception that user code raised itself doesn't count,
-    because it has no psycopg error as its cause.
-    """
+    """Return whether `error` means that this database is unreachable, read-only or out of resources."""
     if is_stale(error):
         return True
     # Built-in exceptions don't support weak references.
@@ -252,6 +239,7 @@ def is_outage(error: BaseException, using: str) -> bool:
         return _outages[error]
     if is_unavailable(error) and _is_from_another_database(error, using):
         return is_server_down(using)  # One outage may have hit both.
+    # A database exception that user code raised itself matches no case, since it has no psycopg cause.
     match classify_error(error):
         case ErrorKind.SERVER_FULL:
             return True
@@ -282,10 +270,7 @@ def _is_from_another_database(error: BaseException, using: str) -> bool:
 
 
 def _is_read_only(using: str) -> bool:
-    """Return whether the server is read-only now, or was when this session began.
-
-    Inside an atomic block, return False without checking. Return True if the check finds the connection lost.
-    """
+    """Return whether the server is read-only now, or was when this session began."""
     if connections[using].in_atomic_block:
         return False
     try:
@@ -316,20 +301,14 @@ def wait_out_shortage(error: BaseException, using: str) -> None:
 
 
 def wait_for_database(using: str) -> bool:
-    """Block until this thread can connect to the database and write to it.
-
-    Return True if the database was unavailable, or False if the first attempt succeeded.
-
-    If the database keeps rejecting the credentials while a worker is executing a run on this thread, raise
-    LockedOut, so that another worker can take the run.
-    """
+    """Block until the database accepts writes from this thread. Return whether it had to wait."""
     discard_connection(using)
     failures = 0
     is_up = probe_connection(using)
     if not is_up:
         with requesting_connection():
             while not is_up:
-                _raise_if_locked_out(using)
+                _raise_if_locked_out(using)  # Another worker may have valid credentials for this run.
                 failures += 1
                 time.sleep(OUTAGE_BACKOFF.delay(failures))
                 is_up = probe_connection(using)
@@ -338,10 +317,9 @@ def wait_for_database(using: str) -> bool:
 
 
 def check_login(error: BaseException, using: str) -> None:
-    """Test the database credentials if they may be the cause of this connection error.
+    """After a connection error, raise LockedOut in a worker's run if its credentials keep being rejected.
 
-    If they keep being rejected while a worker is executing a run on this thread, raise LockedOut. Retry loops
-    that call `wait_for_database()` don't need this check.
+    `wait_for_database()` already includes this check.
     """
     if is_login_rejected(error.__cause__) or is_pool_error(error.__cause__):
         logins.try_login(using)

@@ -26,16 +26,13 @@ _scope: ContextVar[DatabaseScope | None] = ContextVar("durable_database", defaul
 
 
 class DatabaseScope:
-    """A context manager that makes `alias` the database that the package uses within the block.
-
-    With `pinned`, lookups such as that of a run by its id don't search the other databases.
-    """
+    """A context manager that makes `alias` the database that the package uses within the block."""
 
     __slots__ = ("_token", "alias", "pinned")
 
     def __init__(self, alias: str, *, pinned: bool = False) -> None:
         self.alias = alias
-        self.pinned = pinned
+        self.pinned = pinned  # If true, lookups of runs don't search the other databases.
 
     def __enter__(self) -> None:
         self._token = _scope.set(self)
@@ -80,7 +77,7 @@ def current() -> str:
 
 
 def current_unchecked() -> str:
-    """Return the current database, whatever its vendor, for callers that don't use this app's tables."""
+    """Return the current database's alias, without checking that it is a PostgreSQL database."""
     scope = _scope.get()
     return main() if scope is None else scope.alias
 
@@ -111,11 +108,7 @@ def visible() -> list[str]:
 
 
 def routed(queue: str | None) -> str | None:
-    """Return the alias of the database that stores a queue's runs, according to DATABASE_ROUTERS.
-
-    If no router chooses one, return the alias of the main database. Return None, without asking the routers,
-    if django_durable uses only one database.
-    """
+    """Return the database alias that the routers choose for a queue, or None if only one database is used."""
     if not has_several():
         return None
     name = queue or "default"
@@ -133,12 +126,8 @@ def routed(queue: str | None) -> str | None:
 
 
 def for_enqueue(queue: str | None, *, from_body: bool = False) -> str:
-    """Return the alias of the database in which to store new runs of a queue.
-
-    `from_body` means that the caller is a workflow function. In that case, raise WrongDatabase if the queue
-    is not in the database of the calling run.
-    """
-    if from_body:
+    """Return the alias of the database in which to store new runs of a queue."""
+    if from_body:  # A workflow function can only start children in its own run's database.
         require_queue_in(current(), queue, NO_CHILDREN)
     return routed(queue) or current()
 

@@ -1,9 +1,6 @@
 """Keeps a deleted tenant's queries from falling through to the public schema, under django-tenants.
 
-django-tenants puts the tenant's schema and then the public one on the search path, and PostgreSQL silently
-skips a schema that doesn't exist. This module therefore checks that the schema exists after each query,
-before the results are used or committed. A check before the query would miss a concurrent DROP SCHEMA,
-because a query that has waited for its locks looks up its tables again.
+Both schemas are on the search path, and PostgreSQL silently skips one that doesn't exist.
 """
 
 from __future__ import annotations
@@ -74,6 +71,8 @@ def _execute_in_schema(execute: Callable[..., Any], query: Any, params: Any, man
         connection.connection.transaction() if needs_transaction else nullcontext(),
     ):
         result = execute(query, params, many, context)
+        # Checking before the query would miss a concurrent DROP SCHEMA, because a query that has waited for
+        # its locks looks up its tables again.
         if not _exists(schema, connection):
             if connection.in_atomic_block:
                 connection.set_rollback(True)

@@ -1,13 +1,7 @@
 """Resets a reused PostgreSQL session between runs, so that one run's changes don't affect the next.
 
-The reset takes one round trip. It is like DISCARD ALL, except that it keeps prepared statements and restores
-the time zone and role from Django's settings. It also undoes whatever the receivers of `connection_created`
-did, so the caller has to send that signal again.
-
-Behind a pooler such as PgBouncer, other clients may share the session, so only its settings are reset. If it
-has advisory locks or temporary tables, the connection is closed, and cleaning up is left to the pooler.
-
-This module also applies the settings that the package needs to new connections.
+The reset is like DISCARD ALL, but keeps prepared statements and the time zone and role from Django's
+settings. The caller has to send `connection_created` again afterwards.
 """
 
 from __future__ import annotations
@@ -158,11 +152,8 @@ class Session:
         return any(not cursor.closed for cursor in self._cursors)
 
     def begin_set_up(self) -> None:
-        """Note that Django and the receivers of `connection_created` are about to initialize the connection.
-
-        Statements aren't attributed to the run until `end_set_up()`. Also install a cursor class that reports
-        every statement to this object, even those that bypass Django's execute wrappers.
-        """
+        """Mark the start of Django's initialization of the connection. Its SQL isn't attributed to a run."""
+        # This cursor class reports every statement, even those that bypass Django's execute wrappers.
         self._raw.cursor_factory = _build_observed_cursor(self._cursor_class)
         self._is_setting_up = True
         self._may_set_up_access = False
@@ -213,17 +204,15 @@ class Session:
         return statements
 
     def _read_client_settings(self) -> dict[str, str]:
-        """Return this client's startup parameters, as the server has confirmed them."""
+        """Return the server's current values for the settings that this client passed when it connected."""
         info = self._raw.info
         names = (*CLIENT_SETTINGS, *re.findall(r"(?:-c\s*|--)(\w+)=", info.options))
         return {name: value for name in names if (value := info.parameter_status(name))}
 
     def end_set_up(self) -> None:
-        """Note that the connection is initialized, so that further statements count as the run's.
-
-        Also remember the session's role and search path, which the package's own SQL keeps using.
-        """
+        """Mark the end of Django's initialization of the connection. Later SQL is attributed to the run."""
         self._is_setting_up = False
+        # Remember the role and search path, which the package's own SQL keeps using.
         self._access = self._default_access
         if self._may_set_up_access:
             description = self._describe()
@@ -243,7 +232,7 @@ class Session:
         return Description(int(pid), restoring, json.loads(digests), Access(*access))
 
     def apply_own_setting(self, statement: str) -> None:
-        """Apply a setting that the package needs, and make each reset restore it."""
+        """Execute SQL that changes a session setting, and repeat it whenever the session is reset."""
         if statement in self._reset_statements:
             return
         with self.for_package():
@@ -286,7 +275,7 @@ class Session:
             self.is_changed_permanently = True
 
     def reset(self) -> bool:
-        """Undo all changes to the session. Return False if the connection must be replaced instead."""
+        """Restore the PostgreSQL session's initial state. Return False if the connection can't be reused."""
         if not self.activity.is_used:
             return True
         was_changed = self.activity.is_changed
@@ -296,6 +285,8 @@ class Session:
             return not was_changed and not (self._is_short_lived and self.has_custom_set_up)
         self.has_custom_set_up = False
         script = self._reset_statements
+        # Behind a pooler, other clients may share the session, so only its settings are reset. If it has
+        # advisory locks or temporary tables, the connection is closed and the pooler has to clean up.
         if self.is_shared:
             script = [*script, sql.load("select_session_leftovers")]
         result = self._send("\n;".join(script).encode(self._raw.info.encoding))
@@ -409,13 +400,10 @@ def abort_queries_on_disconnect(connection: Any, **_: object) -> None:
 
 
 def set_interval_style(get_aliases: Callable[[], Container[str]], connection: Any, **_: object) -> None:
-    """Set PostgreSQL's IntervalStyle to the one that psycopg can parse. A receiver of `connection_created`.
-
-    This affects only the databases that `get_aliases()` returns. No query is sent if the style, which the
-    server reports on connecting, is already right.
-    """
+    """Set a new connection's IntervalStyle to the one that psycopg can parse."""
     if connection.vendor != "postgresql":
         return
+    # The server reports the style on connecting, so reading it takes no query.
     style = connection.connection.info.parameter_status("IntervalStyle")
     if style not in (INTERVAL_STYLE, None) and connection.alias in get_aliases():
         _apply_own_setting(connection, "set_interval_style")

@@ -97,7 +97,7 @@ if hasattr(os, "register_at_fork"):
 class ConnectionWait(ExitStack):
     """A context manager that tracks a thread's wait for a free database connection.
 
-    Call `check()` after each failed attempt to connect. Until the first call, other threads aren't affected.
+    Call `check()` after each failed attempt to connect.
     """
 
     def __init__(self, using: str, guard: WaitGuard, lend_connections: Callable[[], None]) -> None:
@@ -110,11 +110,7 @@ class ConnectionWait(ExitStack):
         self._is_logged = False
 
     def check(self, reason: str) -> None:
-        """Note that this thread still has no connection, and ask the other threads to close their idle ones.
-
-        If the wait is long, log a warning with the `reason` why connecting failed. Raise an exception if the
-        waiting run has to stop.
-        """
+        """Handle a failed attempt to connect by asking the other threads to close their idle connections."""
         if self._check is None:
             self.enter_context(requesting_connection(self.began))
             self._check = self.enter_context(self._guard())
@@ -124,7 +120,7 @@ class ConnectionWait(ExitStack):
             logger.warning(SHORTAGE, self.using, reason, extra=extra)
         self._lend_connections()  # This thread's other databases may share the limit.
         close_orphaned_connections()
-        self._check()
+        self._check()  # This raises an exception if the waiting run has to stop.
 
 
 def connect_when_free(connect: Callable[[], Any], pool: Any, wait: ConnectionWait) -> Any:

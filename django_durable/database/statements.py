@@ -1,9 +1,6 @@
 """Sends the SQL statements in the package's sql/ folder, and returns their rows.
 
-Each is sent with the planner settings that its header asks for; see `sql.PlannerSetting`.
-
-Batches of rows are sent as array literals. Given a list, the driver would inspect the type of each element,
-which would take most of a batch's time.
+A comment at the top of each file chooses its query planner settings; see `sql.PlannerSetting`.
 """
 
 from __future__ import annotations
@@ -98,7 +95,7 @@ def in_utc(value: Any) -> Any:
 
 
 def is_storable(text: str) -> bool:
-    """Return whether a text column can hold this string. If not, no row can have it as its id."""
+    """Return whether PostgreSQL can store this string in a text column."""
     try:
         return b"\0" not in text.encode("utf-8")
     except UnicodeEncodeError:  # a lone surrogate
@@ -160,19 +157,16 @@ def send(statements: Sequence[Statement], using: str) -> list[StatementResult]:
 
 @contextmanager
 def raw_transaction(using: str) -> Iterator[None]:
-    """Run the `with` block in a transaction that needs fewer round trips than `atomic()`.
+    """Like `atomic()`, but save round trips by sending BEGIN together with the block's first statements.
 
-    BEGIN and the settings for PostgreSQL's query planner go in the same query as the block's first
-    statements. The transaction commits when the block ends, or rolls back if it raises. To save another round
-    trip, the block can add the "commit" statement to its last `send()`.
-
-    The connection must be in autocommit mode and allow several statements per query (see `sends_together()`).
-    Django doesn't know about this transaction, so the block must not call user code.
+    Django doesn't know about this transaction, so the block must not call user code. The connection must be
+    in autocommit mode, and `sends_together()` must be true.
     """
     connection = connections[using]
     token = _raw_transaction.set(_RawTransaction(using))
     try:
         yield
+        # The block may have saved a round trip by including "commit" in its last send().
         if _has_begun(connection):
             send([("commit", {})], using)
     finally:
@@ -189,11 +183,7 @@ def _has_begun(connection: BaseDatabaseWrapper) -> bool:
 
 
 def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatient: bool) -> Script:
-    """Return the statements, together with the commands that set their planner options and timeouts.
-
-    Pass `is_open=True` if the caller has a transaction open, to restore its settings afterwards. Pass
-    `is_impatient=True` as well to give the statements a short lock timeout.
-    """
+    """Return the statements, together with the commands that set their planner options and timeouts."""
     script: list[tuple[str, Mapping[str, Any] | None]] = [] if is_open else [("set_read_committed", None)]
     is_impatient &= is_open
     if (
@@ -208,26 +198,22 @@ def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatien
         script.append(("set_short_lock_timeout", None))
     switched, _ = _switch_sorts(statements, may_sort=may_sort)
     script += switched
-    if is_open:
+    if is_open:  # The caller's transaction continues, so restore its settings.
         script.append(("set_plans_as_before", None))
     return script
 
 
 def _choose_plan_settings(statements: Sequence[Statement]) -> tuple[str, bool]:
-    """Choose the PostgreSQL planner settings for the first of these statements.
-
-    Return (name of the SQL statement that applies the settings, whether they allow a plan to sort).
-    """
+    """Choose the SQL that sets the initial planner options. Return (its name, whether it allows sorts)."""
     if statements and PlannerSetting.NO_SORTS in sql.load_planner(statements[0][0]):
         return "set_plans_without_sorts", False
     return "set_plans_and_timeouts", True
 
 
 def _switch_sorts(statements: Sequence[Statement], *, may_sort: bool) -> tuple[Script, bool]:
-    """Insert commands that allow or forbid sorts in query plans, as each statement's .sql file asks.
+    """Insert commands that turn PostgreSQL's `enable_sort` on or off, as each statement requires.
 
-    `may_sort` says whether sorts are allowed at the start. Return the extended list of statements, and
-    whether sorts are allowed at its end.
+    Return the new list of statements, and the setting's final value.
     """
     script: list[tuple[str, Mapping[str, Any] | None]] = []
     for statement in statements:
@@ -288,10 +274,8 @@ def _send_separately(script: Script, cursor: Any) -> Iterator[StatementResult]:
 
 @contextmanager
 def _sync_pipeline(connection: BaseDatabaseWrapper) -> Iterator[None]:
-    """In psycopg's pipeline mode, wait for all results before and after the block.
-
-    Entering and leaving a nested pipeline has that effect.
-    """
+    """In psycopg's pipeline mode, wait for all results before and after the block."""
+    # psycopg waits for all results when it enters or leaves a nested pipeline.
     pipeline = connection.connection.pipeline() if _is_in_pipeline(connection) else nullcontext()
     with compat.wrap_database_errors(connection), pipeline:
         yield
@@ -323,8 +307,7 @@ def _is_in_pipeline(connection: BaseDatabaseWrapper) -> bool:
 def check_transaction_intact(what: str, using: str) -> None:
     """Raise TransactionManagementError if a receiver of the `transition` signal swallowed a database error.
 
-    The transaction has then failed, and COMMIT would silently roll it back. `what` names the lost operation
-    in the error message.
+    Otherwise, COMMIT would silently roll back the failed transaction.
     """
     connection = connections[using]
     is_broken = connection.connection.info.transaction_status.name == "INERROR"
@@ -335,6 +318,8 @@ def check_transaction_intact(what: str, using: str) -> None:
         )
 
 
+# Batches of rows are sent as array literals. Given a list, the driver would inspect the type of each element,
+# which would take most of a batch's time.
 def text_array(values: Iterable[str | None]) -> str:
     """Return the values as a text[] literal."""
     quoted = [
@@ -355,11 +340,7 @@ def plain_array(values: Iterable[object]) -> str:
 
 
 def batch_slices(sizes: Sequence[int]) -> Iterator[slice]:
-    """Yield slices that split rows into batches small enough for one statement each.
-
-    `sizes` has each row's size in characters. The last row of a batch may take it over
-    CHARACTERS_PER_STATEMENT.
-    """
+    """Yield slices that split rows into one batch per SQL statement, given each row's size in characters."""
     start = 0
     characters = 0
     for end, size in enumerate(sizes, 1):

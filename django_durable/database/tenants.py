@@ -65,10 +65,7 @@ def activate(tenants: Tenants) -> None:
 
 @contextmanager
 def override(tenants: Tenants) -> Iterator[None]:
-    """Activate the tenants for a block, and the public schema on all other databases.
-
-    Afterwards the previous tenants are restored, whatever the block did.
-    """
+    """Activate these tenants for the duration of the block. Databases without one use the public schema."""
     previous = get_active()
     try:
         _reset_to(tenants)
@@ -121,10 +118,7 @@ class TenantThreadPool(ThreadPoolExecutor):
 
 
 class _ParentThread(Executor):
-    """An executor that calls functions on the thread that is blocked in `async_to_sync()`.
-
-    Each function runs with the active tenants of the async task that submitted it.
-    """
+    """Wraps asgiref's executor so that `sync_to_async()` calls run with the caller's active tenants."""
 
     def __init__(self, executor: Executor) -> None:
         self._executor = executor
@@ -145,26 +139,20 @@ def _reset_to(tenants: Tenants) -> None:
 
 
 def _replace_connections() -> None:
-    """Give a new asyncio task its own Django connection objects, set to the tenants that it inherited.
-
-    django-tenants stores the active tenant on these objects, which is their only purpose here. They never
-    connect to the database.
-    """
+    """Give a new asyncio task its own Django connection objects, so that it can have its own tenants."""
     tenants = get_active()
     for alias in tenants:
-        replace_connection_object(alias)
+        replace_connection_object(alias)  # The new object only stores the tenant, and never connects.
     _reset_to(tenants)
 
 
 @contextmanager
 def _carry_to_parent_thread() -> Iterator[None]:
-    """Within the block, make `sync_to_async()` calls use the active tenants of the calling async task.
-
-    This is for async code that runs under `async_to_sync()` outside a worker, as in `drain()` or `start()`.
-    """
+    """Within the block, make `sync_to_async()` calls use the active tenants of the calling async task."""
     parent = None
     with suppress(RuntimeError):  # There is no event loop.
         loop = asyncio.get_running_loop()
+        # This is for code that runs under async_to_sync() outside a worker, as in drain() or start().
         parent = compat.get_parent_executor()
         if parent is not None and compat.is_temporary_loop(loop):
             loop.set_default_executor(TenantThreadPool())

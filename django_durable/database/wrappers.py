@@ -43,10 +43,8 @@ def _call_unless_own(wrapper: Wrapper, execute: Wrapper, sql: Any, *rest: Any) -
 
 
 def is_own_query(sql: Any) -> bool:
-    """Return whether django_durable, rather than the project, sent this query, judging by the call stack.
-
-    Return False for a SELECT from the project's tables, whoever sent it.
-    """
+    """Return whether django_durable, rather than the project, sent this query, judging by the call stack."""
+    # A SELECT from the project's tables always counts as the project's query.
     if isinstance(sql, str) and sql.startswith("SELECT") and 'FROM "' in sql and 'FROM "durable_' not in sql:
         return False
     modules = map(compat.get_module_name, compat.walk_stack_of_query(inspect.currentframe()))

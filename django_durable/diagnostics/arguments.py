@@ -16,7 +16,7 @@ HIDDEN = "•••"
 
 
 def list_parameters(workflow: str) -> list[Parameter] | None:
-    """Return the parameters that a caller passes, or None if this process doesn't have the code."""
+    """Return the parameters of a workflow or task, or None if it isn't registered in this process."""
     if not workflows.knows(workflow):
         return None
     declaration = workflows.get(workflow)
@@ -29,10 +29,7 @@ def list_parameters(workflow: str) -> list[Parameter] | None:
 
 
 def name_positions(workflow: str, count: int) -> list[str]:
-    """Return the parameter names of a workflow's first `count` positional arguments.
-
-    An argument without a known name gets one like "args[0]". Redaction, display and search all use these.
-    """
+    """Return the names of a workflow's first `count` positional arguments, or fallbacks like "args[0]"."""
     parameters = (list_parameters(workflow) if count else None) or []
     names = [each.name for each in parameters if each.kind < Parameter.VAR_POSITIONAL][:count]
     rest = next((each.name for each in parameters if each.kind == Parameter.VAR_POSITIONAL), None)
@@ -46,30 +43,21 @@ def holds_message(text: str) -> bool:
 
 
 def hides_arguments(stored: Any) -> bool:
-    """Return whether showing these stored arguments in an edit form could reveal hidden values.
-
-    That is so if the project has a redaction function, or if the task's sender asked to hide arguments.
-    """
+    """Return whether these arguments are subject to redaction, so that an edit form must not show them."""
     return redacts() or any(adapter.hides_arguments(stored) for adapter in adapters)
 
 
 def is_redacted(stored: Any, workflow: str) -> bool:
-    """Return whether the project's redaction function changes any of these stored arguments.
-
-    If there is such a function, input that can't be read as `args` and `kwargs` counts as changed.
-    """
+    """Return whether the project's redaction function changes any of these stored arguments."""
     call = _read_plain_call(stored)
+    # Input that can't be read as args and kwargs is assumed to contain something to redact.
     return redacts() and (call is None or redact_arguments(stored, workflow) != _name(call, workflow))
 
 
 def redact_arguments(stored: Any, workflow: str) -> list[tuple[str, Any]]:
     """Return a (name, redacted value) pair for each argument in a run's stored input.
 
-    Input that doesn't consist of `args` and `kwargs` is returned as one pair with an empty name.
-
-    The project's redaction function is first called with the input as it is stored. If the arguments are
-    positional or wrapped in a task message, it is called again with them as keyword arguments. A value is
-    shown in full only if neither call changes it.
+    If the input can't be split into arguments, return a single pair with an empty name.
     """
     message = _unwrap(stored)
     call = message or _read_plain_call(stored)
@@ -84,6 +72,7 @@ def redact_arguments(stored: Any, workflow: str) -> list[tuple[str, Any]]:
         return [("", result)]
     if not (message or call.args):
         return _name(shown, workflow)
+    # Redact the arguments again as keyword arguments. Show a value in full only if neither pass changes it.
     originals, by_name = dict(given), _redact_by_name(call, workflow, is_message=message is not None)
     return [
         (name, _choose(originals[name], value, by_name.get(name, HIDDEN)) if name in originals else value)
@@ -92,12 +81,10 @@ def redact_arguments(stored: Any, workflow: str) -> list[tuple[str, Any]]:
 
 
 def _read_plain_call(value: Any) -> PlainCall | None:
-    """Return the `args` and `kwargs` in a stored JSON value, or None if it doesn't describe a call.
-
-    One of the two may be missing, because another program that enqueues runs may leave out an empty one.
-    """
+    """Return the `args` and `kwargs` in a stored JSON value, or None if it doesn't describe a call."""
     if not (isinstance(value, dict) and value.keys() & {"args", "kwargs"}):
         return None
+    # Another program that enqueues runs may leave out whichever of the two is empty.
     args, kwargs = value.get("args", []), value.get("kwargs", {})
     if isinstance(kwargs, dict) and kwargs.get(MARK) == "dict":  # A keyword is named "$", like a type tag.
         kwargs = str(kwargs)
@@ -112,13 +99,8 @@ def _unwrap(stored: Any) -> PlainCall | None:
 
 
 def _read_message(result: Any, stored: Any, message: PlainCall) -> PlainCall | None:
-    """Return the redacted arguments to display for a task of another library, such as Celery.
-
-    `stored` is the run's input, `result` is what the project's redaction function returned for it, and
-    `message` holds the arguments as the library would display them. Return None if the function replaced the
-    input with a string. If it returned anything else unexpected, hide all arguments.
-    """
-    if isinstance(result, str):
+    """Return a task message's arguments, hiding whatever the project or a library such as Celery redacts."""
+    if isinstance(result, str):  # The project's redaction function has replaced the whole input.
         return None
     before = _read_plain_call(stored["kwargs"])
     after = _read_plain_call(result.get("kwargs")) if isinstance(result, dict) else None
@@ -138,11 +120,7 @@ def _name(call: PlainCall, workflow: str) -> list[tuple[str, Any]]:
 
 
 def _redact_by_name(call: PlainCall, workflow: str, *, is_message: bool) -> dict[str, Any]:
-    """Redact a call as if all of its arguments were keyword arguments, and return {name: redacted value}.
-
-    This way, a redaction function that hides `password=...` also hides a password that was passed by
-    position. Positional arguments are left out if the workflow's parameter names are unknown.
-    """
+    """Redact a call's arguments by name, so that a rule for `password` also hides a positional password."""
     args = call.args if isinstance(call.args, list) and list_parameters(workflow) is not None else []
     named = dict(_name(PlainCall(args, call.kwargs if isinstance(call.kwargs, dict) else {}), workflow))
     # Try with and without `args`: the redaction function may index it, or may reject duplicated arguments.
@@ -165,11 +143,7 @@ def _redact_by_name(call: PlainCall, workflow: str, *, is_message: bool) -> dict
 
 
 def _choose(original: Any, first: Any, second: Any) -> Any:
-    """Return what to display for an argument, given its `original` value and two redacted versions of it.
-
-    Use the version that differs from the original, if any. If they differ from it in different ways, return
-    HIDDEN, so that neither reveals what the other hides.
-    """
+    """Merge two redacted versions of a value, so that neither reveals what the other hides."""
     if first == original:
         return second
     return first if second in (original, first) else HIDDEN

@@ -45,10 +45,7 @@ def violations(using: str) -> list[Violation]:
 
 
 def unrecovered_runs(using: str) -> list[Violation]:
-    """Return the violations of a single invariant: the runs of a lost worker must be recovered in time.
-
-    Unlike `violations()`, this is cheap enough for a health probe.
-    """
+    """Check for runs of dead workers that weren't recovered in time. This is cheap enough for a probe."""
     rows = statements.fetch("select_unrecovered_runs", parameters(), using)
     return [Violation("lost_worker", *row) for row in rows]
 

@@ -47,13 +47,11 @@ class FullLimits:
     """
 
     def __init__(self, queue: Queue, runs: Sequence[Any], using: str) -> None:
-        """Load the current usage and remaining capacity of every limit that applies to `runs`.
-
-        The numbers are the ones that an idle worker would see if it tried to claim the runs.
-        """
+        """Load the current usage and remaining capacity of every limit that applies to `runs`."""
         self.queue = queue
         self.using = using
         self.limits = queue.as_limits
+        # Count as an idle worker would if it tried to claim the runs.
         self.counter = UsageCounter(
             queue.name, self.limits, MANY_SLOTS, executor=NO_EXECUTOR, using=using, oldest=OldestInFlight()
         )
@@ -74,10 +72,7 @@ class FullLimits:
             yield from self._once("key", key, lambda: self._explain_key(key, run.clock))
 
     def _once(self, kind: str, name: str | None, find: Callable[[], Iterator[Reason]]) -> list[Reason]:
-        """Return the cached reasons why a queue, partition or limit key has no capacity for more runs.
-
-        The first call for each `kind` and `name` gets them from `find()`.
-        """
+        """Call `find()` only once for each queue, partition or limit key, and cache the reasons it yields."""
         if (kind, name) not in self._reasons:
             self._reasons[kind, name] = list(find())
         return self._reasons[kind, name]
@@ -261,10 +256,7 @@ def _blocks_itself(scope: Scope, holders: Sequence[dict[str, Any]]) -> bool:
 
 
 def _awaited(holder: dict[str, Any]) -> Q | None:
-    """Return a filter for the runs whose results the run `holder` is waiting for.
-
-    Return None if it isn't waiting, or if something else, such as a timeout or a message, can wake it.
-    """
+    """Return a Q object for the runs that this run awaits, or None if it isn't waiting solely for runs."""
     if holder["status"] != Status.WAITING or holder["wake_at"] is not None:
         return None
     kind, _space, workflow_id = (holder["wait_topic"] or "").partition(" ")

@@ -96,9 +96,9 @@ class Payload(NamedTuple):
         return self._format(redacted(value, workflow, "output", step))
 
     def list_arguments(self, workflow: str) -> list[tuple[str, str]]:
-        """Return the name and redacted value of each argument of a call.
+        """Return a (name, redacted text) pair for each argument in this payload.
 
-        If the payload cannot be read as a call, return all of it under an empty name.
+        If it can't be split into arguments, return a single pair with an empty name.
         """
         if self.serialization != NATIVE:
             return self.decode().list_arguments(workflow)
@@ -142,22 +142,16 @@ def parse_failure(record: str, workflow: str, step: str | None = None) -> Failur
 
 
 class Retries(NamedTuple):
-    """A summary of a step's failed attempts.
+    """A summary of a step's failed attempts."""
 
-    `step` (the step's name) and `max_attempts` may be None, because earlier releases didn't store them.
-    """
-
-    step: str | None
+    step: str | None  # the step's name; None if an earlier release stored the record
     failures: int
-    max_attempts: int | None
+    max_attempts: int | None  # None if an earlier release stored the record
     errors: list[tuple[int, Failure]]  # the latest errors with the numbers of their attempts, newest first
 
 
 def parse_retries(record: Payload | None, failures: int, workflow: str, step: str | None = None) -> Retries:
-    """Parse the stored record of a step's failed attempts, and return a summary with redacted errors.
-
-    `failures` is the number of failed attempts, and `step` is the name of the step, if that is known.
-    """
+    """Parse the stored record of a step's failed attempts, and return a summary with redacted errors."""
     kept = record.parse() if record else None
     kept = kept if isinstance(kept, dict) else {}
     name, most, errors = step or kept.get("step"), kept.get("max_attempts"), kept.get("errors")
@@ -242,10 +236,9 @@ def check_edited(edited: Any, stored: Any) -> None:
 
 
 def _find_special_types(value: Any) -> Iterator[tuple[str, str]]:
-    """Yield (type tag, identity) for each serialized object in `value` whose tag isn't in PLAIN_TAGS.
+    """Yield the type of each serialized object in `value` that users may not add when they edit arguments.
 
-    The identity is the part of the object that users may not edit, such as a dataclass's import path.
-    `check_edited()` compares these pairs before and after an edit.
+    Each type is a pair, such as the tag "dataclass" and the class's import path.
     """
     waiting = [value]
     while waiting:

@@ -60,11 +60,11 @@ class Cause(StrEnum):
 class Reason:
     """One reason why a run is waiting. `text` states it as a sentence, and the other fields hold details.
 
-    If the run can't continue without manual action, `todo` says what to do. Otherwise, `until` is when the
-    wait ends, if that is known.
-
-    `holders` lists the ids of the runs that use up a concurrency limit, oldest first. `runs` lists the ids of
-    the runs that this one waits for, and `because` says why the first of those is waiting.
+    * `todo`: what to do, if a person has to act.
+    * `until`: when the wait ends by itself, if that is known.
+    * `holders`: the ids of the runs that use up a concurrency limit, oldest first.
+    * `runs`: the ids of the runs that this one waits for.
+    * `because`: why the first of `runs` is itself waiting.
     """
 
     cause: Cause
@@ -108,10 +108,7 @@ class Reason:
         return _("No action needed.")
 
     def with_cause(self, run: str, because: tuple[Reason, ...]) -> Reason:
-        """Return a copy of this reason that also says why `run`, one of the awaited runs, is itself waiting.
-
-        The copy has that run's id first in `runs`, and that run's own reasons in `because`.
-        """
+        """Return a copy of this reason that also explains why the awaited run `run` is itself waiting."""
         return replace(self, runs=(run, *(other for other in self.runs if other != run)), because=because)
 
     def __str__(self) -> str:
@@ -150,7 +147,7 @@ def has_timed_out(run: Any) -> bool:
 
 
 def describe_cancellation(run: Any, error: str | None) -> str:
-    """Say why a run was cancelled. `error` is its stored error; pass None to leave out the reason."""
+    """Return a message that says why a run was cancelled, including any reason in its stored `error`."""
     if has_timed_out(run):
         if run.timeout is None:
             return _("Timed out at its deadline")
@@ -164,11 +161,7 @@ def describe_cancellation(run: Any, error: str | None) -> str:
 
 
 def describe_crashes(claims: int, last_event: object) -> str:
-    """Return a message that says how many times a quarantined run lost its worker.
-
-    `claims` is how many times the run was claimed. `last_event` is the name of the latest event in its
-    activity log.
-    """
+    """Return a message that says how many times a quarantined run lost its worker."""
     # If a worker quarantined the run instead of recovery, its claim was counted although it did not crash.
     count = claims - (last_event != "park")
     return ngettext("Lost its worker %(count)s time", "Lost its worker %(count)s times", count) % {

@@ -46,11 +46,7 @@ def _warn_about_limit(run: Run, awaited: Sequence[str], using: str) -> None:
 
 
 def _warn_about_queue(queue: str, awaited: Sequence[str], using: str) -> None:
-    """Log a warning that the queue could deadlock, if a run waits for another run in the same queue.
-
-    `awaited` has the ids of the runs that it waits for. The risk exists only if waiting runs count toward the
-    queue's concurrency limit.
-    """
+    """Warn of a possible deadlock if a run holds a queue's slot while it awaits a run in the same queue."""
     if (using, f"queue {queue}") in _logged:
         return
     concurrency = _get_concurrency_with_waiting(queue, using)

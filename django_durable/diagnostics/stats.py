@@ -37,15 +37,13 @@ INDEX_HINTS = {
 
 
 class IsRetryingStep(Func):
-    """Whether the run with this id has a step that has failed and does not have an outcome yet.
-
-    An optional second argument is a regular expression that the step's retry record has to match.
-    """
+    """A database expression that tests whether the run with a given id is retrying a failed step."""
 
     template = (
         "EXISTS (SELECT FROM durable_step_output AS s "
         f"WHERE s.workflow_id = %(expressions)s AND {sql.load_fragment('is_failing_step')})"
     )
+    # An optional second argument is a regular expression for the record of the step's failed attempts.
     arg_joiner = " AND s.output ~ "
     output_field = BooleanField()
 
@@ -87,10 +85,7 @@ def count_statuses(using: str, most: int) -> dict[str, Tally]:
 
 
 def count_approvals_and_lost_workers(using: str, most: int) -> tuple[int, int]:
-    """Return (number of runs waiting for approval, number of workers lost in the last hour).
-
-    Counting the runs stops at `most`.
-    """
+    """Count the runs that await approval (up to `most`), and the workers that died in the last hour."""
     topics = {"topic": APPROVAL_TOPIC, "after_topic": APPROVAL_TOPIC + statements.LAST_LETTER}
     params = {**topics, "event": APPROVAL_EVENT, "most": most}
     ((runs, workers),) = statements.fetch("select_attention_counts", params, using)
@@ -98,59 +93,46 @@ def count_approvals_and_lost_workers(using: str, most: int) -> tuple[int, int]:
 
 
 class QueueAtWork(NamedTuple):
-    """How many runs of a queue are queued (`waiting`) and running, and how long the oldest has waited.
-
-    `first` is the id of its next run, and `oldest` is the id of the run that has waited longest. A run of a
-    paused workflow is never the oldest, and is the first only if no other run is queued.
-    """
+    """A snapshot of a queue's load: how many runs are queued and running, and the longest wait."""
 
     name: str
     concurrency: int | None
     is_paused: bool
-    waiting: int
+    waiting: int  # queued runs
     running: int
     in_flight: int
-    first: str | None
-    oldest: str | None
+    first: str | None  # id of the next run; runs of paused workflows come last
+    oldest: str | None  # id of the run that has waited longest, ignoring paused workflows
     waited: timedelta | None
 
 
 def queues_at_work(
     using: str, most: int = MAX_COUNTED, *, queues: int = MAX_QUEUES, names: list[str] | None = None
 ) -> list[QueueAtWork]:
-    """Return a QueueAtWork for each queue, with its counts of queued and running runs.
-
-    Each count stops at `most`. `names` selects specific queues, and `queues` is the maximum number to return.
-    """
+    """Return a snapshot of each queue's load, counting its queued and running runs up to `most`."""
     from django_durable.models.pause import list_paused_names, read_pauses
 
     paused = list_paused_names(read_pauses(using)) or None
+    # `queues` is the maximum number of queues to return.
     params = {"queues": queues, "most": most, "names": names, "paused": paused}
     return [QueueAtWork(*row) for row in statements.fetch("select_queues_at_work", params, using)]
 
 
 class FailureGroup(NamedTuple):
-    """The failed runs of one workflow that have the same error.
-
-    `times` is their number, `last` is the id of the latest one, and `ago` is how long ago it failed.
-    """
+    """The failed runs of one workflow that have the same error."""
 
     workflow: str
     error: str | None
-    times: int
-    last: str
-    ago: timedelta
+    times: int  # the number of runs
+    last: str  # id of the latest run
+    ago: timedelta  # time since the latest run failed
 
 
 class FailureSummary(NamedTuple):
-    """A summary of recently failed runs.
+    """A summary of recently failed runs."""
 
-    `groups` has an entry for each workflow and error, latest first. `in_queue` maps each queue's name to its
-    number of failures.
-    """
-
-    groups: list[FailureGroup]
-    in_queue: dict[str, int]
+    groups: list[FailureGroup]  # one for each workflow and error, latest first
+    in_queue: dict[str, int]  # the number of failures by queue name
 
 
 def recent_failures(using: str, most: int, within: timedelta = HOUR) -> FailureSummary:

@@ -61,21 +61,16 @@ EXPLAINING_FIELDS = (
 
 
 def _is_deferred_for_code(run: Any) -> bool:
-    """Return whether a worker delayed the run because its workflow's code was missing or incompatible.
-
-    No flag records this. Such a run still has its queue position (`seq`), and has a stored error that doesn't
-    come from a failed attempt.
-    """
+    """Return whether a worker delayed the run because its workflow's code was missing or incompatible."""
+    # No flag records this. Such a run keeps its queue position, and has an error that no attempt raised.
     if run.seq is None or not run.error:
         return False
     return not run.attempt or run.error != (run.failed_attempts or [{}])[-1].get("error")
 
 
 def _is_skipped(run: Any, workers: AbleWorkers) -> bool:
-    """Return whether a live worker returned this run to the queue because it lacks the workflow's code.
-
-    After returning many runs of a workflow, a worker stops claiming them, so they stay queued.
-    """
+    """Return whether a live worker put this run back in the queue because it doesn't know the workflow."""
+    # After putting back many runs of a workflow, a worker stops claiming them, so they stay queued.
     is_unknown = bool(run.error) and format_error_type(summary(run.error).type) == UnknownWorkflow.__name__
     return is_unknown and not run.attempt and workers.registered.get(run.last_executor) in workers.alive
 
@@ -112,18 +107,13 @@ def why_delayed(run: Any) -> Reason:
 
 
 def is_held(run: Any) -> bool:
-    """Return whether the run is waiting for its turn among runs that must execute one at a time.
-
-    Such a run is stored as delayed, with the marker HELD_UNTIL in place of a real time.
-    """
+    """Return whether the run is waiting for its turn among runs that must execute one at a time."""
+    # Such a run is stored as delayed, with a marker in place of a real time.
     return run.delay_until is not None and aware(run.delay_until) == HELD_UNTIL
 
 
 def why_held(run: Any, using: str) -> Reason:
-    """Explain that a run is waiting in a line of runs that must execute one at a time.
-
-    The returned `Reason` names the run that goes first.
-    """
+    """Return a `Reason` that names the run that goes before this one, as with `ordered=True`."""
     places = Turn.objects.using(using).exclude(state="left")
     key = Turn.objects.filter(workflow_id=run.pk).order_by("-position").values("key")[:1]
     first = places.filter(key=key).order_by("state", "position").values_list("workflow_id", flat=True).first()
@@ -134,12 +124,10 @@ def why_held(run: Any, using: str) -> Reason:
 
 
 def why_retrying(run: Any, record: str | None) -> Reason:
-    """Explain why a run waits to repeat a step that failed or snoozed, from the step's JSON retry record.
-
-    Records that earlier releases wrote don't name the step.
-    """
+    """Explain why a run is waiting to retry a step, given the JSON record of the step's attempts."""
     state = json.loads(record or "{}")
     errors = state.get("errors") or [None]
+    # Records that earlier releases wrote don't name the step.
     failed = _("Step %(step)s failed") % state if "step" in state else _("A step failed")
     attempt, most = state.get("failures", len(errors)), state.get("max_attempts")
     until = datetime.fromtimestamp(state.get("until", 0), UTC)
@@ -182,10 +170,7 @@ def why_suspended(run: Any, using: str) -> Reason:
 
 
 def _add_cursor(sleep: Reason, run: Any, using: str) -> Reason:
-    """Return the reason `sleep` with batch progress added, if the run is pausing inside in_batches().
-
-    For any other kind of sleep, return the reason unchanged.
-    """
+    """If the run is sleeping inside `in_batches()`, add the loop's progress to the reason for its wait."""
     records = StepOutput.objects.using(using).filter(workflow_id=run.pk, name__startswith=CURSOR)
     outcome = StepOutput.objects.filter(workflow_id=run.pk, step=OuterRef("step") + 1)
     if (record := records.exclude(Exists(outcome)).first()) is None:
@@ -226,10 +211,8 @@ def check_worker(run: Any, workers: AbleWorkers) -> Reason | None:
 
 
 def _explain_event(rest: str, run: Any, using: str) -> Reason:
-    """Return the `Reason` for a run that is waiting for another run to publish an event.
-
-    `rest` is "<id of the publishing run> <event key>". Both parts may contain spaces.
-    """
+    """Return the `Reason` for a run that is waiting for another run to publish an event."""
+    # A space separates the run id from the event key, but both may also contain spaces.
     words = rest.split(" ")
     ids = [" ".join(words[:count]) for count in range(1, min(len(words), MAX_SPACES))]
     found = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("pk", flat=True).first()
@@ -274,10 +257,7 @@ def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
 
 
 def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
-    """Return why a queue's first queued run is waiting, or an empty tuple if no run is queued.
-
-    A run of a paused workflow is chosen only if there is no other.
-    """
+    """Return why a queue's first queued run is waiting, or an empty tuple if no run is queued."""
     line = WorkflowStatus.objects.using(using).filter(queue=queue, line__isnull=False)
     line = _readable(line.order_by("rank", "line"))
     first = line.first()
@@ -285,7 +265,7 @@ def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
         return ()
     why = WhyWaiting([first], using)
     paused = list_paused_names(why.pauses)
-    if first.name in paused:
+    if first.name in paused:  # Prefer a run whose workflow isn't paused.
         first = line.exclude(name__in=paused).first() or first
         why = WhyWaiting([first], using)
     return why.explain(first)
@@ -294,7 +274,7 @@ def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
 def reasons_in_brief(
     ids: Sequence[str], using: str, workers: AbleWorkers | None = None
 ) -> dict[str, tuple[Reason, ...]]:
-    """Return why each of these runs is waiting, in brief, for lists. Queue positions are omitted."""
+    """Return {run id: reasons why it is waiting}, without details such as its position in the queue."""
     if not ids:
         return {}
     runs = list(_readable(WorkflowStatus.objects.using(using).filter(pk__in=ids)))
@@ -328,16 +308,12 @@ class WhyWaiting:
     """
 
     def __init__(self, runs: Sequence[Any], using: str, *, in_brief: bool = False, depth: int = 0) -> None:
-        """Prepare to explain why `runs` are waiting.
-
-        If `in_brief` is true, don't report queue positions, or why the runs that they wait for are waiting.
-        `depth` is the current level of recursion into such awaited runs.
-        """
+        """Prepare to explain why `runs` are waiting."""
         self.runs = [run for run in runs if run.status not in FINAL]
         self._begun = [run.pk for run in runs if run.status in BEGUN]
         self.using = using
-        self.in_brief = in_brief
-        self.depth = depth
+        self.in_brief = in_brief  # If true, omit queue positions, and don't explain awaited runs.
+        self.depth = depth  # the level of recursion into awaited runs
         self._limits: dict[str, FullLimits] = {}
 
     def explain(self, run: Any) -> tuple[Reason, ...]:
@@ -407,7 +383,7 @@ class WhyWaiting:
                 yield wait
 
     def _obstacles(self, run: Any) -> Iterator[Reason]:
-        """Yield a `Reason` if the run's queue is missing or paused, and one if no worker can claim it."""
+        """Yield what prevents the run from being claimed: a missing or paused queue, or no worker for it."""
         queue = self.queues.get(run.queue)
         if queue is None:
             text = _("Queue '%(queue)s' does not exist.") % {"queue": run.queue}
@@ -445,10 +421,7 @@ class WhyWaiting:
         return found if of_workers is None else [*found, of_workers]
 
     def _position(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
-        """Yield a `Reason` that says how many runs are queued ahead of this one, or that it starts next.
-
-        Pass `is_held=True` if the run is blocked, for example by a limit, so that it isn't reported as next.
-        """
+        """Yield a `Reason` that says how many runs are queued ahead of this one, or that it starts next."""
         paused = list_paused_names(self.pauses)
         if not is_held and run.pk in _next_to_start(run.queue, paused, self.using):
             yield self._next(run)
@@ -476,11 +449,7 @@ class WhyWaiting:
         return Reason(cause=Cause.NEXT, text=text % words, queue=run.queue, used=count)
 
     def _add_cause(self, wait: Reason) -> Reason:
-        """Extend a reason such as "waiting for a child" with its cause, such as "its queue is paused".
-
-        `wait.runs` has the ids of the awaited runs. The cause comes from the oldest of them that is itself
-        waiting. If none is, return `wait` unchanged.
-        """
+        """Extend a reason such as "waiting for a child" with its cause, such as "its queue is paused"."""
         if not wait.runs or self.in_brief or self.depth >= DEEPEST:
             return wait
         others = _readable(WorkflowStatus.objects.using(self.using).filter(pk__in=wait.runs))

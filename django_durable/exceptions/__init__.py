@@ -419,11 +419,7 @@ class AwaitNeeded(DurableError, RuntimeError):
 
 
 class AsyncBodyNeeded(DurableError, RuntimeError):
-    """A workflow that isn't an `async def` did something that only an async workflow can do.
-
-    It awaited a call that has to suspend the run, or called steps or other recorded functions from several
-    asyncio tasks.
-    """
+    """A synchronous workflow did something that needs `async def`, such as calling steps concurrently."""
 
     def __init__(
         self,

@@ -69,7 +69,7 @@ def escape_controls(text: str, *, newline: str = "\\n") -> str:
 
 
 def escape_controls_in_json(text: str) -> str:
-    """Escape the control characters that `json.dumps(ensure_ascii=False)` leaves in one line of JSON."""
+    """Escape the control characters that remain in unindented output of `json.dumps(ensure_ascii=False)`."""
     return CONTROLS.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
 
 
@@ -106,15 +106,12 @@ def closest(name: str, known: Iterable[str]) -> str | None:
 
 
 def did_you_mean(name: str | None, *, as_sentence: bool = False) -> str:
-    """Return a clause that suggests `name` at the end of a message, or "" if there is no name."""
+    """Return a "did you mean ...?" hint to append to an error message, or "" if `name` is None."""
     return f"{'Did' if as_sentence else '; did'} you mean {shown(name)}?" if name else ""
 
 
 def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
-    """Return a hint to append to the error message about an unknown option or other name.
-
-    The hint suggests a similar name from `known`, says where the option belongs, or lists all known names.
-    """
+    """Return a hint for an error message about an unknown name, such as the closest match in `known`."""
     meant = OTHER_NAMES.get(name)
     close = meant if meant in known else closest(name, known)
     if not close and name in ELSEWHERE:
@@ -125,9 +122,6 @@ def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
 
 
 def check_option_names(decorator: str, given: Mapping[str, Any], known: Collection[str]) -> None:
-    """Raise TypeError for the first of a decorator's unrecognized keyword arguments, `given`, if any.
-
-    The message suggests a valid option from `known`.
-    """
+    """Raise TypeError, with a hint, if a decorator was given any leftover keyword arguments."""
     for name in given:
         raise TypeError(f"@{decorator} has no option {name!r}{suggestion(name, known)}")

@@ -43,17 +43,13 @@ def show_traceback(error: BaseException, where: str) -> None:
 
 
 def leave_out_package(error: BaseException) -> None:
-    """Remove this package's frames from the tracebacks of an error and its causes.
-
-    If the package itself raised the error, keep the frames after the project's last one, because they may
-    reveal a bug. This doesn't apply to errors that are raised on purpose: DurableError, recorded errors and
-    injected test faults.
-    """
+    """Remove this package's frames from the tracebacks of an error and its causes."""
     for each in walk_chain(error):
         entries = list(_walk_traceback(each))
         is_injected = bool(entries) and entries[-1].tb_frame.f_code.co_filename.startswith(TESTING)
         last = max((index for index, entry in enumerate(entries) if not _is_ours(entry)), default=-1)
         is_recorded = "__durable_traceback__" in vars(each)
+        # If the package raised the error unintentionally, keep its final frames, which may reveal a bug.
         keeps_end = last < 0 or not (isinstance(each, DurableError) or is_injected or is_recorded)
         kept = None
         for index, entry in reversed(list(enumerate(entries))):
@@ -82,7 +78,7 @@ def _walk_traceback(error: BaseException) -> Iterator[TracebackType]:
 
 
 def locate_error(error: BaseException) -> str:
-    """Locate the innermost frame, preferably in the project's code: `shop/workflows.py:12 in charge`."""
+    """Return where an error was raised, such as `shop/workflows.py:12 in charge`, preferring project code."""
     found = own = ""
     for entry in _walk_traceback(error):
         code = entry.tb_frame.f_code

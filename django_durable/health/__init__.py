@@ -17,10 +17,9 @@ def problems(
 ) -> list[str]:
     """Return a message for each problem that stops work, such as a queue with no worker.
 
-    If `max_age` is given, also report runs, timeouts and schedules that are overdue by more than that. If
-    `app_version` is given, report workers of any other version, which shows whether a deploy has finished. If
-    `deep` is true, also report individual runs that need attention, such as a failed undo, and check the
-    consistency of the stored data, which scans entire tables.
+    * `max_age`: also report runs, timeouts and schedules that are overdue by more than this.
+    * `app_version`: also report workers of any other version, to see whether a deploy has finished.
+    * `deep`: also report single runs that need attention, and scan entire tables for inconsistent data.
 
     If there are several databases, check them all and name the database in each message.
     """

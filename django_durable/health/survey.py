@@ -69,31 +69,24 @@ class Severity(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class Problem:
-    """A problem that the health checks found. `text` describes it, and `todo` says how to fix it.
-
-    `runs` counts the affected runs, `status` and `queue` say where to find them, and `waited` is how long the
-    oldest has been queued. `run`, `schedule` or `workflow` is set if the problem concerns just one.
-    """
+    """A problem that the health checks found. `text` describes it, and `todo` says how to fix it."""
 
     cause: str
     severity: Severity
     text: str
     todo: str = ""
     runs: Tally = Tally(0)  # noqa: RUF009 (it is immutable)
-    status: str = Status.ENQUEUED
+    status: str = Status.ENQUEUED  # the status of the affected runs
     queue: str | None = None
-    waited: timedelta | None = None
+    waited: timedelta | None = None  # how long the oldest of them has been queued
+    # These are set if the problem concerns a single run, schedule or workflow.
     run: str | None = None
     schedule: str | None = None
     workflow: str | None = None
 
 
 class Survey:
-    """Runs the health checks against one database.
-
-    Work that is overdue by more than `max_age` counts as an outage. The queries read a bounded number of
-    runs, unless `deep` is true or a workflow is paused.
-    """
+    """Runs the health checks against one database."""
 
     def __init__(
         self,
@@ -104,7 +97,9 @@ class Survey:
         deep: bool = False,
     ) -> None:
         self.using = using
+        # The queries read a bounded number of runs, unless `deep` is true or a workflow is paused.
         self.most = ALL if deep else most
+        # Work that is overdue by more than this counts as an outage.
         self.max_age = timedelta.max if max_age is None else max_age
         self.deep = deep
         self._patience = min(OVERDUE, self.max_age)
@@ -143,11 +138,7 @@ class Survey:
         return runs
 
     def find_problems(self, app_version: str | None = None, *, expects_worker: bool = False) -> list[Problem]:
-        """Run every check and return the problems found, the most severe first.
-
-        If `app_version` is given, also report workers that run a different version. If `expects_worker` is
-        true, report that no worker is alive even when there are no unfinished runs.
-        """
+        """Run every check and return the problems found, the most severe first."""
         found = [
             *self._find_missing_triggers(),
             *self._find_missing_workers(is_expected=expects_worker),
@@ -181,10 +172,7 @@ class Survey:
             yield Problem("trigger", Severity.OUTAGE, text, todo)
 
     def _find_missing_workers(self, *, is_expected: bool) -> Iterator[Problem]:
-        """Report an outage if no worker is alive.
-
-        If there are no unfinished runs, report it only if `is_expected` is true.
-        """
+        """Report an outage if no worker is alive, although runs are unfinished or the caller expects one."""
         status = next((status for status in UNFINISHED if self.counts[status].number), None)
         if self.workers.alive or not (status or is_expected):
             return
@@ -205,10 +193,7 @@ class Survey:
         yield Problem(Cause.NO_VERSION, Severity.OUTAGE, text)
 
     def _find_silent_workers(self) -> Iterator[Problem]:
-        """Report workers whose lease has expired but that still hold running runs.
-
-        This is only a notice, because another worker should recover the runs.
-        """
+        """Report workers that stopped responding while they were executing runs."""
         lost = [each for each in self.workers.registered.values() if each not in self.workers.with_lease]
         if lost and (count := self._runs.filter(status=Status.PENDING, executor__in=lost).count()):
             text = ngettext(
@@ -217,6 +202,7 @@ class Survey:
                 len(lost),
             ) % {"count": len(lost)}
             todo = _("keep another worker running, so that it can recover the runs.")
+            # The severity is low, because another worker should recover the runs.
             yield Problem(Cause.WORKER_SILENT, Severity.NOTICE, text, todo, Tally(count), Status.PENDING)
 
     def _find_missing_queues(self) -> Iterator[Problem]:
@@ -283,10 +269,7 @@ class Survey:
             yield Problem("overdue", severity, text, todo, queue=queue, run=run)
 
     def _find_overdue_timeouts(self) -> Iterator[Problem]:
-        """Report runs that should have timed out or expired by now, but haven't.
-
-        Only the most overdue run is reported for each of `deadline` and `expires_at`.
-        """
+        """Report runs that should have timed out or expired by now, but haven't."""
         unfinished = self._runs.filter(status__in=sorted(UNFINISHED))
         unstarted = self._runs.filter(status__in=[Status.DELAYED, Status.ENQUEUED])
         for column, runs in (("deadline", unfinished), ("expires_at", unstarted)):
@@ -326,10 +309,7 @@ class Survey:
                 yield Problem("not_stopping", self._escalate(Severity.STUCK, late), text, todo, run=run)
 
     def _find_obstacles(self) -> Iterator[Problem]:
-        """Report what has blocked a worker or its runs for too long, such as a lack of connections.
-
-        For each worker and kind of `Obstacle`, only the longest wait is reported.
-        """
+        """Report what has blocked a worker or its runs for too long, such as a lack of connections."""
         for worker in self._troubled_workers:
             for obstacle in Obstacle:
                 waits = [
@@ -345,10 +325,8 @@ class Survey:
                     yield Problem(obstacle, severity, text, todo, run=run or None)
 
     def _find_interrupted_runs(self) -> Iterator[Problem]:
-        """Report runs that keep starting over because their workers shut down before they finish.
-
-        Of the queued runs, only each queue's first is checked, since an interrupted run returns to the front.
-        """
+        """Report runs that keep starting over because their workers shut down before they finish."""
+        # An interrupted run returns to the front of its queue, so the other queued runs needn't be checked.
         firsts = [queue.first for queue in self._busy_queues]
         params = {"queued": statements.text_array(firsts), "times": MAX_INTERRUPTIONS, "most": MAX_EXPLAINED}
         for (run,) in statements.fetch("select_interrupted_runs", params, self.using):
@@ -359,10 +337,7 @@ class Survey:
             yield Problem("interrupted", Severity.STUCK, text % {"id": run}, todo, run=run)
 
     def _find_missing_code(self) -> Iterator[Problem]:
-        """Report runs that can't continue because the workers' code for them is missing or incompatible.
-
-        The severity depends on the time since a run's last recorded step, or else since it was created.
-        """
+        """Report runs that can't continue because the workers' code for them is missing or incompatible."""
         if not (count := self.counts[WITHOUT_CODE]).number:
             return
         steps = StepOutput.objects.filter(workflow_id=OuterRef("pk")).order_by("-step")
@@ -461,12 +436,9 @@ def _sort(problems: list[Problem]) -> list[Problem]:
 
 
 def _measure_overdue(row: Any) -> timedelta:
-    """Return how long ago the schedule should have started its next run.
-
-    A new, edited or resumed schedule has no `next_at` until a worker processes it, so in that case the due
-    time is computed here.
-    """
+    """Return how long ago the schedule should have started its next run."""
     try:
+        # A new, edited or resumed schedule has no `next_at` until a worker processes it.
         due = row.next_at or row.times.after(
             aware(max(row.starts_after, row.last_fired_at or row.starts_after))
         )

@@ -109,13 +109,11 @@ def _get_type_names(error: BaseException) -> set[str]:
 
 
 def _has_same_value(output: str | None, row: WorkflowStatus) -> bool:
-    """Return whether the dry run's result equals the recorded one.
-
-    The encoded strings are compared first, because a value may not equal itself. The decoded values are
-    compared next, because equal sets may be encoded in different orders.
-    """
+    """Return whether the dry run's result equals the recorded one."""
+    # Compare the encoded strings first, because a value such as NaN doesn't equal itself.
     if output is None or row.output is None or output == row.output:
         return output == row.output
+    # Equal sets may be encoded in different orders.
     return bool(
         serializer.decode(output, row.serialization) == serializer.decode(row.output, row.serialization)
     )
@@ -333,14 +331,12 @@ def _check_follow_ups(row: WorkflowStatus, using: str) -> str:
 
 
 def _check_undos(row: WorkflowStatus, using: str) -> str:
-    """Check that the current code can load the run's stored undo calls. Return an error message, or "".
-
-    For a run that undoes another, check the undo calls of that other run.
-    """
+    """Check that the current code can load the run's stored undo calls. Return an error message, or ""."""
     from django_durable.workflows.follow_ups import load_undo
 
     if row.name != UNDO_WORKFLOW and UNDO_HEADER not in row.headers:
         return ""
+    # If this run is undoing another run, the undo calls are stored with the other one.
     owner = row.headers.get(FOLLOWS_HEADER) if row.name == UNDO_WORKFLOW else row.id
     undos = Undo.objects.using(using).filter(workflow_id=owner).order_by("-id")
     return _check_loading(row, [partial(load_undo, undo) for undo in undos])
@@ -354,11 +350,7 @@ def _check_messages(row: WorkflowStatus, using: str) -> str:
 
 
 def _check_loading(row: WorkflowStatus, loaders: list[Callable[[], object]]) -> str:
-    """Call each function in `loaders` to check that the current code can decode the run's stored data.
-
-    Return a message for the first error caused by a code change, such as a removed model, or "" if there is
-    none. References to deleted rows are ignored.
-    """
+    """Try to load the run's stored data. Return an error message if a code change prevents that, or ""."""
     for load in loaders:
         with _decoding_as(row):
             try:
@@ -372,14 +364,12 @@ def _check_loading(row: WorkflowStatus, loaders: list[Callable[[], object]]) -> 
 
 
 def _describe_deploy_error(error: BaseException) -> str:
-    """Describe an error from loading a run's stored data.
-
-    If its message could quote a payload, as a serializer's might, give only its type.
-    """
+    """Describe an error from loading a run's stored data, without revealing that data."""
     if isinstance(error, exceptions.UnknownModel):
         return error.reason
     if isinstance(error, exceptions.UnknownUndo):
         return str(error)
+    # Other messages, such as a serializer's, might quote the data.
     return f"loading the run raised {type(error).__name__}"
 
 

@@ -1,10 +1,7 @@
 """Reconstructs what a run did, and when, from the records that the engine keeps for replays.
 
-One call can have several records. A child run has one for its start and one for its result, and a wait may
-have an extra one for its timeout. The failed attempts of step N are stored under the step number -N.
-
-A sleep is recorded when it begins, and any other wait when it ends. Their durations therefore can't be read
-from the timestamps of their records.
+One call can have several records, such as a child run's start and its result. Timestamps alone don't give the
+duration of a wait, because a sleep is recorded when it begins, and any other wait when it ends.
 """
 
 from __future__ import annotations
@@ -96,11 +93,9 @@ MODEL_REQUEST = re.compile(r"(?P<agent>.+?)__model\.request(?:_stream)?")
 
 
 class State(IntEnum):
-    """What a run was doing during a period of time.
+    """What a run was doing during a period of time."""
 
-    Where periods overlap, the time is attributed to the state with the highest value.
-    """
-
+    # Where periods overlap, the state with the highest value wins.
     OTHER = 0  # executing workflow code between calls
     SUSPENDED = 1  # away from a worker for a reason that was not recorded
     QUEUED = 2
@@ -141,18 +136,13 @@ class Record(NamedTuple):
 
 @dataclass(slots=True, kw_only=True)
 class RunCall:
-    """A step, sleep, wait or child run in a run's history. `end` is None if it hasn't finished.
-
-    `record` describes its stored outcome, and is None for an unfinished step.
-
-    While a step is being retried, its `name` is the placeholder RETRIES.
-    """
+    """A step, sleep, wait or child run in a run's history. `end` is None if it hasn't finished."""
 
     number: int
-    name: str
+    name: str  # the placeholder RETRIES while a step is being retried
     begin: datetime
     end: datetime | None = None
-    record: Record | None = None
+    record: Record | None = None  # the stored outcome; None for an unfinished step
     retries: Record | None = None
     until: datetime | None = None
     child: str | None = None
@@ -161,11 +151,8 @@ class RunCall:
 
     @property
     def last_number(self) -> int:
-        """The highest step number that this call occupies in the run's history.
-
-        Some calls take two numbers: `recv()` and `get_event()` use the second for their timeout, and a child
-        run may use it for its result.
-        """
+        """The highest step number that this call occupies in the run's history."""
+        # A child run may use a second number for its result. recv() and get_event() use one for the timeout.
         has_result = self.record is not None and self.record.step == self.number + 1
         return self.number + (has_result or self.name in (RECV, GET_EVENT))
 
@@ -194,10 +181,7 @@ class Durations(NamedTuple):
 
 
 class History:
-    """A run's steps, sleeps, waits and child runs, with their timing, reconstructed for display.
-
-    If the history is too long to read whole, only the part near the step number `around` is read.
-    """
+    """A run's steps, sleeps, waits and child runs, with their timing, reconstructed for display."""
 
     def __init__(self, run: Any, using: str, *, around: int = 1, most: int | None = None) -> None:
         self.run, self.using, self._most = run, using, most or RECORDS_READ
@@ -207,11 +191,13 @@ class History:
         # continue_as_new() deletes the history. A fork copies this header from its original.
         restarted_at = parse_time(run.headers.get(RESTARTED_AT_HEADER))
         self.restarted_at = restarted_at if restarted_at and restarted_at > self.created_at else None
+        # A long history is loaded only in part, on both sides of the step number `around`.
         before = self._read(Q(step__gt=0, step__lt=around), "-step") if around > 1 else []
         after = self._read(Q(step__gte=around), "step") if around < LAST_STEP else []
         self.has_start, self.has_end = len(before) < self._most, len(after) < self._most
         first = 1 if self.has_start else before[-1].step
         last = LAST_STEP if self.has_end else after[-1].step
+        # The failed attempts of step N are stored under the step number -N.
         retries = self._read(Q(step__range=(-last, -first)), "step")
         self.records = sorted([*before, *after, *retries], key=lambda record: abs(record.step))
         self.calls: list[RunCall] = []
@@ -277,7 +263,7 @@ class History:
                     children[record.child] = call
 
     def _add_running_steps(self) -> None:
-        """Add the steps that the worker reported with its last heartbeat, unless they now have a record."""
+        """Add the steps that are still running to `self.calls`, according to the worker's last heartbeat."""
         workers = Executor.objects.using(self.using).filter(pk=self.run.executor_id)
         if (worker := workers.values_list("heartbeat_at", "steps", named=True).first()) is None:
             return
@@ -294,19 +280,14 @@ class History:
                 self._periods.append(Period(begin, self.end, State.WORKING))
 
     def _find_silence(self, heartbeat_at: datetime | None, end: datetime) -> Period:
-        """Return the period from the worker's last known activity until `end`, with the state UNKNOWN.
-
-        A heartbeat, a claim of the run and a recorded step all count as activity.
-        """
+        """Return the period from the worker's last sign of life until `end`."""
         signs = [heartbeat_at or end, *self._claims, *(record.completed_at for record in self.records)]
         return Period(max((sign for sign in signs if sign < end), default=end), end, State.UNKNOWN)
 
     def lacks_record(self, number: int) -> bool:
-        """Return whether the step with this number has neither a recorded outcome nor a failed attempt.
-
-        Return False for a step before the loaded part of a long history, about which nothing is known.
-        """
+        """Return whether this step is known to have no recorded outcome and no failed attempt."""
         numbers = [abs(record.step) for record in self.records]
+        # Nothing is known about the steps before the loaded part of a long history.
         return number not in numbers and (self.has_start or number > numbers[0])
 
     @property
@@ -319,7 +300,7 @@ class History:
 
     @property
     def wait_topic(self) -> str:
-        """What the run is waiting for, or was waiting for when it was cancelled, such as "message paid"."""
+        """What a suspended or cancelled run was last waiting for, such as "message <topic>" or "run <id>"."""
         if self.run.status not in (Status.WAITING, Status.CANCELLED):
             return ""
         match self.run.wait_topics:
@@ -364,10 +345,7 @@ class History:
         return call
 
     def _add_batches(self, cursor: Record) -> None:
-        """Add an in_batches() loop to `self.calls`, given the record of its progress.
-
-        The time between the record's `started_at` and `completed_at` counts as work, and the rest as waiting.
-        """
+        """Add an in_batches() loop to `self.calls`, given the record of its progress."""
         begin, end = self._find_first_attempt(cursor), cursor.completed_at
         call = RunCall(number=cursor.step, name=cursor.name, begin=begin, end=end, record=cursor)
         self.calls.append(self._finish(cursor, call, State.WAITING))
@@ -468,7 +446,7 @@ class History:
 
     @cached_property
     def _first_due(self) -> datetime:
-        """Return when the run could first have started, or when continue_as_new() last restarted it."""
+        """Return when the run first became due, or when `continue_as_new()` last restarted it."""
         if self.restarted_at:
             return self.restarted_at
         due = self.run.due_at and to_utc(self.run.due_at)
@@ -510,7 +488,7 @@ class History:
         return Durations(spent[State.QUEUED], working, waiting, unknown, total)
 
     def _list_idle_periods(self) -> Iterator[Period]:
-        """Yield the periods in which the run was queued, delayed or stopped outside any step or wait."""
+        """Yield the periods that no step or wait accounts for, such as the time that the run spent queued."""
         ready = [self._first_due, *self._ready_at]
         yield Period(self.created_at, self._first_due, State.UNKNOWN if self.restarted_at else State.WAITING)
         for entry in self.activity:
@@ -588,7 +566,7 @@ def read_percent(run: Any) -> int | None:
 
 
 def parse_percent(reported: str | None) -> int | None:
-    """Return the percentage for a stored value of progress(), or None if that is not a number."""
+    """Convert the fraction that `progress()` stored to a percentage. Return None if it isn't a number."""
     try:
         # Rounding first keeps 0.29 from becoming 28.
         return min(max(int(round(float(reported or "") * 100, 6)), 0), 100)

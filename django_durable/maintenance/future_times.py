@@ -1,7 +1,7 @@
 """Corrects stored timestamps that lie in the future because the database's clock was set back.
 
-This covers workers' leases, the start times that rate limits count, and the due times of schedules. It leaves
-runs' timers and pauses of limit keys alone, since those may have been set to a specific date.
+Leases, rate limits and schedules are corrected. Timers and pauses aren't, because a user may have set them to
+a specific date.
 """
 
 from __future__ import annotations
@@ -42,11 +42,7 @@ class ScheduleTimes(NamedTuple):
     now: datetime
 
     def is_ahead(self) -> bool:
-        """Return whether `next_at` is too far in the future, as it is after the database's clock is set back.
-
-        It is too far if the schedule would miss an occurrence by waiting until then. Occurrences within
-        SMALL_CORRECTION of the current time are ignored.
-        """
+        """Return whether the schedule would skip an occurrence because the database's clock was set back."""
         try:
             times = build_times(self.cron, self.interval, self.zone, self.origin)
             occurrence = times.after(self.now + SMALL_CORRECTION)

@@ -1,14 +1,7 @@
 """Requeues the runs of workers that have crashed or are stopping.
 
-Each process that executes runs has an `Executor` row, and counts as *lost* once the lease in that row
-expires. Another worker then locks the row, requeues the runs in batches, and finally deletes the row. If the
-lost worker is only frozen and still holds locks on its runs, its database sessions are terminated.
-
-An executor that owns runs but has no row is an *orphan*. It counts as lost after one lease period.
-
-No worker can renew its lease during a database outage. So after a worker reconnects, it gives the others a
-grace period before it treats any of them as lost. It does the same after its machine wakes from sleep, which
-the monotonic clock doesn't count.
+Each worker renews a lease in its `Executor` row, and counts as *lost* once that lease expires. Another worker
+then locks the row, requeues the runs in batches, and deletes the row.
 """
 
 from __future__ import annotations
@@ -49,13 +42,10 @@ logger = logging.getLogger("django_durable.worker")
 
 @dataclass(slots=True)
 class Recovered:
-    """The dead workers that one recovery pass handled, and the runs that it requeued or quarantined.
-
-    `left` has the ids of the workers that must wait for the next pass, because their runs were locked.
-    """
+    """The dead workers that one recovery pass handled, and the runs that it requeued or quarantined."""
 
     executors: list[UUID] = field(default_factory=list)
-    left: set[UUID] = field(default_factory=set)
+    left: set[UUID] = field(default_factory=set)  # workers left for the next pass, as their runs were locked
     names: set[str] = field(default_factory=set)  # of the lost workers, as host:pid
     run_ids: list[str] = field(default_factory=list)
     returned: int = 0
@@ -80,18 +70,16 @@ class Recovery:
         clock: Callable[[], float] = time.monotonic,
         get_executor: Callable[[], UUID | None] = lambda: None,
     ) -> None:
-        """Set up recovery. Durations are in seconds.
-
-        No worker counts as lost until the database has been reachable for `grace` seconds. `get_executor`
-        returns the calling worker's own id, or None if its lease may have expired.
-        """
+        """Set up recovery. Durations are in seconds."""
         self.using = using
         self.lease = lease
         self.batch = batch
+        # No lease can be renewed during an outage, so workers get this long to renew theirs after one.
         self.grace = grace
         self.clock = clock
-        self.get_executor = get_executor
+        self.get_executor = get_executor  # returns this worker's id, or None if its lease may have expired
         self._offset = math.inf  # by how much the database's clock was ahead of `clock` in the last pass
+        # When each orphan was first seen. An orphan is a worker that owns runs but has no Executor row.
         self._orphans: dict[UUID, float] = {}
         self._reached_since = -math.inf  # since when the database has been reachable without a long gap
         self._reached_last = math.inf
@@ -110,24 +98,20 @@ class Recovery:
             raise
 
     def _allow_for_sleep(self, database_time: float, lost: list[tuple[UUID, bool]]) -> None:
-        """Postpone recovery if this machine seems to have slept, so that workers can renew their leases.
-
-        The signs are that the database's clock has jumped ahead of this process's, or that this worker's own
-        lease has expired without it noticing.
-        """
+        """Postpone recovery after this machine wakes from sleep, so that workers can renew their leases."""
         now = self.clock()
         offset = database_time - now
+        # The monotonic clock stops during sleep. So either the database's clock seems to jump ahead, or this
+        # worker's own lease expires without it noticing.
         if offset - self._offset > self.lease * LONGEST_GAP or (self.get_executor(), True) in lost:
             # Unlike after an outage, the other workers see no reason to hurry, so they get twice as long.
             self._reached_since = now + self.grace
         self._offset = offset
 
     def _advance_grace_period(self) -> bool:
-        """Record that the database is reachable, and return whether it has been for the last `grace` seconds.
-
-        That period starts over after a long gap between calls, as when this process has stalled.
-        """
+        """Note that the database is reachable. Return whether workers have had time to renew their leases."""
         now = self.clock()
+        # Start over after a long gap between calls, as when this process has stalled.
         if now - self._reached_last > self.lease * LONGEST_GAP:
             self._reached_since = now
             self._orphans.clear()
@@ -177,10 +161,7 @@ class Recovery:
                 logger.warning(ENDED, pid, extra={"event": "frozen_session"})
 
     def _recover_one(self, done: Recovered) -> bool:
-        """Requeue a batch of one dead worker's runs, and add them to the totals in `done`.
-
-        Return False if there is no dead worker whose row can be locked.
-        """
+        """Requeue a batch of one dead worker's runs. Return False if no dead worker's row can be locked."""
         return skipping_refused_runs(partial(self._recover_first, done), self.using)
 
     def _recover_first(self, done: Recovered, refused: list[str]) -> bool:
@@ -205,10 +186,7 @@ class Recovery:
         return skipping_refused_runs(partial(self._requeue, orphan, done), self.using)
 
     def _requeue(self, executor: UUID, done: Recovered, refused: list[str]) -> bool:
-        """Requeue or quarantine a batch of a dead worker's runs, and add them to the totals in `done`.
-
-        Return whether the worker may have more runs.
-        """
+        """Requeue or quarantine a batch of a dead worker's runs. Return whether it may have more."""
         rows = requeue_runs(executor, self.batch, self.using, refused=refused)
         parked = sum(status == PARKED for _, status in rows)
         done.run_ids += [workflow_id for workflow_id, _ in rows]
@@ -217,11 +195,7 @@ class Recovery:
         return len(rows) >= self.batch
 
     def _expired_orphans(self, found: list[UUID]) -> list[UUID]:
-        """Return the ids of unregistered workers that should now be treated as lost.
-
-        `found` has the ids of the workers that own runs but have no `Executor` row. Each counts as lost once
-        it has been seen in that state for a whole lease period.
-        """
+        """Return the workers that have owned runs for a whole lease period without an `Executor` row."""
         now = self.clock()
         self._orphans = {orphan: self._orphans.get(orphan, now) for orphan in found}
         return [orphan for orphan, since in self._orphans.items() if now - since >= self.lease]
@@ -230,17 +204,15 @@ class Recovery:
 def requeue_runs(
     executor: UUID, batch: int, using: str, *, refused: Sequence[str] = ()
 ) -> list[tuple[str, str]]:
-    """Requeue up to `batch` runs of the process with the id `executor`. Return (run id, new status) pairs.
+    """Requeue a batch of a worker's runs, and return (run id, new status) pairs.
 
     A run that has lost its worker too often is quarantined instead. Call this inside a transaction.
-
-    `refused` has the ids of runs to skip, because a signal receiver has rejected their change of status.
     """
     params = {
         "executor": executor,
         "batch": batch,
         "max_claims": settings().max_recovery_attempts + 1,
-        "refused": list(refused),
+        "refused": list(refused),  # runs to skip, because a signal receiver has rejected the change
     }
     rows = statements.fetch("update_runs_of_crashed", params, using)
     parked = [workflow_id for workflow_id, status in rows if status == PARKED]

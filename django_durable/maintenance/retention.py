@@ -34,15 +34,11 @@ logger = logging.getLogger("django_durable.maintenance")
 
 @dataclass(slots=True)
 class Pruned:
-    """The numbers of rows that `Pruner.run_once()` deleted.
+    """The numbers of rows that `Pruner.run_once()` deleted."""
 
-    `runs` counts the deleted runs by status. `starts` counts the deleted timestamps that rate limits had
-    stored and no longer need.
-    """
-
-    runs: Counter[str] = field(default_factory=Counter)
-    starts: int = 0
-    is_cut_short: bool = False
+    runs: Counter[str] = field(default_factory=Counter)  # by status
+    starts: int = 0  # timestamps that rate limits no longer needed
+    is_cut_short: bool = False  # whether more rows may be left to delete
 
     @property
     def total(self) -> int:
@@ -58,14 +54,7 @@ class Rule(NamedTuple):
 
 
 class Pruner:
-    """Deletes old finished runs, and the timestamps that rate limits no longer need, in batches.
-
-    `retention` maps a final status to the number of seconds for which to keep such runs. Runs with any other
-    status are kept forever.
-
-    A successful run that has the option `keep` is kept for that long instead. Pass `applies_keep=False` to
-    leave those runs alone.
-    """
+    """Deletes old finished runs, and the timestamps that rate limits no longer need, in batches."""
 
     def __init__(
         self,
@@ -76,7 +65,9 @@ class Pruner:
         applies_keep: bool = True,
     ) -> None:
         self.using = using
+        # A successful run's `keep` option overrides `retention`. If this is false, such runs are left alone.
         self.applies_keep = applies_keep
+        # Runs whose status has no retention period are kept forever.
         self.ages = {
             str(status): timedelta(seconds=seconds)
             for status in sorted(FINAL)
@@ -90,11 +81,8 @@ class Pruner:
         self._reported: set[str] = set()  # foreign keys
 
     def list_rules(self) -> list[Rule]:
-        """Return the retention rules that say which finished runs to delete.
-
-        There is one for each status that has a retention period, and one for each distinct period that stored
-        runs were given with the option `keep`.
-        """
+        """Return the retention rules that say which finished runs to delete."""
+        # Each distinct value of the `keep` option among the stored runs gets its own rule.
         periods = statements.fetch("select_keep_periods", {}, self.using) if self.applies_keep else []
         rules = [Rule(status, age) for status, age in self.ages.items()]
         return rules + [
@@ -102,10 +90,7 @@ class Pruner:
         ]
 
     def run_once(self) -> Pruned:
-        """Delete a batch of old runs for each retention rule, and a batch of expired rate-limit timestamps.
-
-        Return the counts as a `Pruned`, whose `is_cut_short` is true if more rows may be left.
-        """
+        """Delete a batch of old runs for each retention rule, and a batch of old rate-limit timestamps."""
         if time.monotonic() >= self._full_pass_at:
             self._full_pass_at = time.monotonic() + FULL_PASS_INTERVAL
             self._cutoffs.clear()
@@ -122,20 +107,18 @@ class Pruner:
         return done
 
     def _begin_pass(self, rule: Rule) -> datetime | None:
-        """Return the completion time from which to search for runs to delete, or None if there are none.
-
-        Some old runs can't be deleted yet, and each search would have to read past them. If there are many,
-        the search starts where the previous one ended, and only occasionally starts over to check them again.
-        """
+        """Return when the oldest run to consider for deletion finished, or None if no run is old enough."""
+        # Some old runs can't be deleted yet. If there are many, resume where the previous search ended, so
+        # that only an occasional full pass has to read past them.
         params = {"status": rule.status, "age": rule.age, "resume_at": self._cutoffs.get(rule), "many": BATCH}
         ((start, cutoff),) = statements.fetch("select_pruning_range", params, self.using)
         self._cutoffs[rule] = cutoff.replace(tzinfo=UTC)
         return start.replace(tzinfo=UTC) if start else None
 
     def _prune(self, rule: Rule, after: datetime) -> tuple[int, datetime | None]:
-        """Delete a batch of the runs that are too old under `rule`, searching from completion time `after`.
+        """Delete a batch of the runs that are too old under `rule`.
 
-        Return (number deleted, `after` for the next batch). The latter is None if no runs are left to check.
+        Return how many were deleted, and a cursor to pass as `after` next time, or None at the end.
         """
         params = {"status": rule.status, "age": rule.age, "after": after, "batch": self.batch}
         statement = "lock_runs_past_keep" if rule.is_keep else "lock_old_runs"
@@ -161,15 +144,11 @@ class Pruner:
         return referenced
 
     def _prune_starts(self) -> int:
-        """Delete a batch of the timestamps that have left their rate limit's window, and return how many.
-
-        Each call checks up to BUCKETS rate limits. Once those have nothing left to delete, the next call
-        moves on to the following ones.
-        """
+        """Delete a batch of the timestamps that rate limits no longer need, and return how many."""
         params = {"after": self._bucket, "buckets": BUCKETS, "batch": self.batch}
         with bounded_transaction(self.using):
             ((count, buckets, last),) = statements.fetch("delete_old_starts", params, self.using)
-        if count < self.batch:
+        if count < self.batch:  # These rate limits are done, so the next call moves on to others.
             self._bucket = last if buckets == BUCKETS else ""
         return int(count)
 

@@ -1,7 +1,7 @@
 """Queues delayed and suspended runs when they are due, and cancels runs that have timed out or expired.
 
-The `lookback` arguments limit a search to the runs that became due in the last so many seconds, which lets
-PostgreSQL skip dead index entries. See `TimerCursors`.
+With `lookback=N`, a function finds only the runs that became due in the last N seconds, which lets PostgreSQL
+skip dead index entries. See `TimerCursors`.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ logger = logging.getLogger("django_durable.worker")
 
 @dataclass(frozen=True, slots=True)
 class OverdueRuns:
-    """The ids of the runs that one pass cancelled. If a batch was full, more may be overdue."""
+    """The ids of the runs that one call of `cancel_overdue()` cancelled."""
 
     timed_out: tuple[str, ...]
     expired: tuple[str, ...]
@@ -55,10 +55,7 @@ def cancel_overdue(
 def _cancel(
     verb: str, statement: str, reason: str, using: str, batch: int, lookback: float | None
 ) -> dict[str, str]:
-    """Cancel up to `batch` overdue runs with the named SQL statement. Return {run id: workflow name}.
-
-    `verb` names the change for the `transition` signal, and `reason` is stored in each run's error.
-    """
+    """Execute an SQL statement that cancels a batch of overdue runs. Return {run id: workflow name}."""
     params = {"batch": batch, "lookback": lookback, "error": describe(WorkflowCancelled("", reason))}
 
     def cancel(refused: list[str]) -> dict[str, str]:
@@ -81,22 +78,16 @@ def enqueue_delayed(using: str, batch: int = BATCH, *, lookback: float | None = 
 
 
 def enqueue_woken(using: str, batch: int = BATCH, *, lookback: float | None = None) -> Counter[str]:
-    """Requeue up to `batch` suspended runs per queue whose waits are over. Return the count for each queue.
-
-    This applies only to queues in which waiting runs don't count toward concurrency limits.
-    """
+    """Requeue a batch of suspended runs whose waits are over. Return the count for each queue."""
+    # This is for queues with waiting_holds_slot=False. In other queues, workers claim such runs directly.
     return _enqueue("wake", "update_woken_now_due", using, batch, lookback)
 
 
 def _enqueue(verb: str, statement: str, using: str, batch: int, lookback: float | None) -> Counter[str]:
-    """Queue up to `batch` due runs with the named SQL statement, and return the count for each queue.
-
-    `verb` names the change for the `transition` signal.
-
-    The earliest runs go first. Several workers can call this at once without moving the same run twice.
-    """
+    """Execute an SQL statement that queues a batch of due runs. Return the count for each queue."""
 
     def move(refused: list[str]) -> list[tuple[str, str, str]]:
+        # The earliest runs go first. Concurrent workers never move the same run twice.
         rows = statements.fetch(statement, {"batch": batch, "lookback": lookback, "refused": refused}, using)
         announce(verb, [workflow_id for workflow_id, _, status in rows if status == Status.ENQUEUED], using)
         if queues := {queue for _, queue, _ in rows}:

@@ -15,8 +15,7 @@ from django_durable.maintenance.timers import BATCH
 class OldestTurns:
     """Remembers where to start searching for the next `ordered=True` run of each limit key.
 
-    Such runs execute in the order of their `Turn.position`. Starting at the lowest position that is still in
-    use lets a query skip the dead rows of finished runs.
+    This lets the query skip the dead rows that finished runs leave behind until the next vacuum.
     """
 
     def __init__(self, using: str) -> None:
@@ -27,10 +26,7 @@ class OldestTurns:
         self.server: int | None = None  # where the positions were read; another server may have lost commits
 
     def read(self) -> dict[str, int]:
-        """Return, for each limit key, the lowest position that its next `ordered=True` run can have.
-
-        `pass_turns()` starts its search at that `Turn.position`, to skip the dead rows of finished runs.
-        """
+        """Return {limit key: position at which to start searching for its next `ordered=True` run}."""
         numbers = self._numbers
         numbers.forget_if_unreliable()
         if poll := numbers.build_poll():
@@ -38,13 +34,8 @@ class OldestTurns:
         return {key: numbers.oldest.get(key) for key in numbers.oldest.buckets}
 
     def record(self, firsts: dict[str, int | None], server: int) -> None:
-        """Remember the position of each limit key's first `ordered=True` run, for the next search.
-
-        `firsts` maps each key to the lowest `Turn.position` that `pass_turns()` found.
-
-        `server` identifies the database server. If it has changed, as after a failover, the positions that
-        were remembered earlier are discarded.
-        """
+        """Remember the position of each limit key's first `ordered=True` run, for the next search."""
+        # The positions are invalid on another database server, as after a failover.
         if self.server not in (None, server) or len(self._numbers.oldest.buckets) > BATCH:
             self._numbers.forget()  # Every query includes all the positions, so keep their number small.
         self.server = server
@@ -55,12 +46,9 @@ class OldestTurns:
 def pass_turns(
     using: str, batch: int = BATCH, *, first_change: int = 0, oldest: OldestTurns | None = None
 ) -> int:
-    """Where runs must execute one at a time, as with `ordered=True`, mark the next one as due.
+    """Mark the next run as due in each group of runs that execute one at a time, as with `ordered=True`.
 
-    Each such run has a `Turn` row, which changes when the run is enqueued or stops. This function handles up
-    to `batch` of those changes, and returns how many it handled.
-
-    If there were any, call `enqueue_delayed()` next, to queue the runs that are now due.
+    Return how many changed `Turn` rows were processed. If any were, call `enqueue_delayed()` next.
     """
     params = {
         "batch": batch,

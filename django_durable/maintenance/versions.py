@@ -12,11 +12,8 @@ from django_durable.models.workflow import UNDO_WORKFLOW
 
 
 def move_follow_ups(using: str) -> int:
-    """Move a batch of undo and failure-handler runs to an app version that has a worker. Return how many.
-
-    These runs normally use the version of the run that they clean up after. While that version has no live
-    worker, they use the latest version instead. They move back if such a worker appears again.
-    """
+    """Move a batch of undo and failure-handler runs to an app version that has a worker. Return how many."""
+    # They use the original run's version whenever it has a live worker, and the latest version otherwise.
     moved = statements.change("update_follow_up_versions", {"undo": UNDO_WORKFLOW, "batch": BATCH}, using)
     if moved:
         notify_workers(using)

@@ -204,12 +204,7 @@ def reject_misspelt_names(options: dict[str, Any], using: str) -> None:
 
 
 class SelectedRuns:
-    """The runs that a subcommand such as `durable_runs cancel` will change, and counts of those it skips.
-
-    The selection is fixed at the start, so it never includes runs that the subcommand itself creates.
-
-    Raises CommandError unless the user gave either ids or filters, but not both.
-    """
+    """The runs that a subcommand such as `durable_runs cancel` will change, and counts of those it skips."""
 
     def __init__(self, verb: str, options: dict[str, Any], using: str) -> None:
         if bool(options["ids"]) == has_filters(options):
@@ -223,6 +218,7 @@ class SelectedRuns:
         else:
             # Runs with other statuses would be refused, and there may be millions of them.
             self._matching = filter_runs(options, using).filter(status__in=sources(verb))
+            # Read the ids now, so that they never include runs that the subcommand itself creates.
             self.ids = list(self._matching.order_by("created_at", "pk").values_list("pk", flat=True))
             groups = {using: self.ids}
         step = check_step("the step", options.get("from_step", options.get("to_step", 1)))

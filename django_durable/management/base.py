@@ -104,10 +104,7 @@ def _put_django_options_first(arguments: Sequence[str]) -> list[str]:
 
 
 class EscapedOutput(OutputWrapper):
-    """A wrapper for stdout or stderr that escapes control characters, which stored data may contain.
-
-    Colour codes added by `style_func` and the `ending` argument are written unescaped.
-    """
+    """A wrapper for stdout or stderr that escapes control characters, which stored data may contain."""
 
     def __init__(self, output: OutputWrapper) -> None:
         super().__init__(compat.get_stream(output), output.ending)

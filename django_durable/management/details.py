@@ -56,7 +56,7 @@ MOMENTS = {"enqueued": "created_at", "started": "started_at", "ended": "complete
 
 
 def summarize_run(run: WorkflowStatus) -> dict[str, Any]:
-    """Return a run's fields for the JSON output of a list."""
+    """Return a run's main fields as a dict, for a command's JSON output."""
     moments = {name: getattr(run, column) for name, column in MOMENTS.items()}
     return {
         "id": run.pk,
@@ -71,8 +71,7 @@ def summarize_run(run: WorkflowStatus) -> dict[str, Any]:
 def describe_run(run: Any) -> Iterator[str]:
     """Yield the lines that describe a run: a summary, why it is waiting, its steps and its error.
 
-    The error comes last, because the end of the output is what the user sees first. `run` must be annotated
-    with the database's time as `clock`, and with REPORTED_PROGRESS as `progress`.
+    `run` needs the annotations `clock` (the database's time) and `progress` (REPORTED_PROGRESS).
     """
     yield f"{printable(run.name)}  {printable(run.pk)}"
     reasons = control.why_waiting(run.pk)
@@ -116,6 +115,7 @@ def describe_run(run: Any) -> Iterator[str]:
     if run.status == Status.CANCELLED and history.wait_topic:
         awaited = "several things" if history.wait_topic == "any" else history.wait_topic
         yield printable(f"it was waiting for: {awaited}")
+    # The error comes last, because the end of the output is what the user sees first.
     if has_timed_out(run):
         yield describe_cancellation(run, None)
     elif run.error is not None and run.status == Status.CANCELLED:
@@ -262,7 +262,7 @@ def _shorten(text: str) -> str:
 def summarize_queues(
     queues: Sequence[QueueAtWork], reasons: dict[str, tuple[Reason, ...]], workers: AbleWorkers
 ) -> list[dict[str, Any]]:
-    """Return a dict for each queue with its counts of runs and workers and why it waits, for JSON output."""
+    """Return each queue's current state as a dict, for a command's JSON output."""
     return [
         {
             "queue": queue.name,

@@ -90,10 +90,7 @@ def read_document(path: str) -> dict[str, Any]:
 def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None) -> WorkflowStatus:
     """Import an exported run and its history in one transaction, and return the new row.
 
-    An unfinished run is imported as cancelled, so it doesn't execute until someone resumes it.
-
-    If it has steps with undo functions, that status would wrongly imply that they were undone. Such a run is
-    imported as quarantined, which also keeps it stopped.
+    An unfinished run doesn't execute until someone resumes it.
     """
     document = {"undos": [], **document}  # Older releases don't export them.
     try:
@@ -102,6 +99,7 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
         run.pk = check_identifier("run id", new_id or run.pk)
         run.status = _read_status(run.status)
         if run.status not in FINAL:
+            # Quarantine a run that has steps to undo, since "cancelled" would imply that they were undone.
             run.status = PARKED if document["undos"] else Status.CANCELLED
             run.completed_at = timezone.now()
         rows = [

@@ -16,10 +16,7 @@ from django_durable.migrations._schema import RunStatements
 
 
 class Migration(migrations.Migration):
-    """Create the schema of 0.5.0 in a new database. Existing databases apply the replaced migrations.
-
-    Indexes and constraints are inside CreateModel, because Django renders the models again for each operation.
-    """
+    """Create the schema of 0.5.0 in a new database. Existing databases apply the replaced migrations."""
 
     replaces = [
         ("durable", "0001_initial"),
@@ -63,6 +60,7 @@ class Migration(migrations.Migration):
 
     dependencies = []
 
+    # Indexes and constraints are inside CreateModel, because Django renders the models again per operation.
     operations = [
         RunStatements("0001_sequences", "0001_sequences_reverse"),
         migrations.CreateModel(

@@ -4,10 +4,7 @@ from django_durable.migrations._schema import OnlineMigration
 
 
 class Migration(OnlineMigration):
-    """Add `StepOutput.key`, which matches a replayed call with its recorded result.
-
-    The column identifies the asyncio task that made the call, or stores the key that was given to `keyed()`.
-    """
+    """Add `StepOutput.key`, which matches a replayed call with its recorded result."""
 
     dependencies = [
         ("durable", "0010_schedules_that_fire"),

@@ -8,10 +8,7 @@ PENDING = django_durable.statuses.Status["PENDING"]
 
 
 class Migration(OnlineMigration):
-    """Let a cancelled run count toward concurrency limits until its code has stopped.
-
-    The new check constraint is weaker than the one that it replaces, so existing rows needn't be validated.
-    """
+    """Let a cancelled run count toward concurrency limits until its code has stopped."""
 
     dependencies = [
         ("durable", "0011_keys_of_calls"),
@@ -38,6 +35,7 @@ class Migration(OnlineMigration):
         ),
         migrations.RemoveConstraint(model_name="workflowstatus", name="durable_owned_while_running"),
         RunStatements(None, "0012_places_reverse"),
+        # This constraint is weaker than the one that it replaces, so existing rows needn't be validated.
         AddConstraintNotValid(
             model_name="workflowstatus",
             constraint=models.CheckConstraint(

@@ -7,10 +7,7 @@ MARKS = ("line", "group_line", "enqueued_xid")
 
 
 class Migration(OnlineMigration):
-    """Stop numbering queued runs in order of arrival. A later release can drop that column and its index.
-
-    The new check constraint is weaker than the one that it replaces, so existing rows needn't be validated.
-    """
+    """Stop giving queued runs an arrival number, so that a later release can drop its column and index."""
 
     dependencies = [
         ("durable", "0012_places_of_cancelled_runs"),
@@ -19,6 +16,7 @@ class Migration(OnlineMigration):
     operations = [
         migrations.RemoveConstraint(model_name="workflowstatus", name="durable_in_line"),
         RunStatements(None, "0013_arrivals_reverse"),
+        # This constraint is weaker than the one that it replaces, so existing rows needn't be validated.
         AddConstraintNotValid(
             model_name="workflowstatus",
             constraint=models.CheckConstraint(

@@ -7,8 +7,7 @@ from django_durable.models.fields import ElementsIndex
 class Migration(migrations.Migration):
     """Replace overlapping indexes, so that PostgreSQL can't choose the wrong one for a query.
 
-    Also add indexes that let queries skip schedules that aren't due, and the events and stream entries that a
-    run wrote before `continue_as_new()`.
+    Also add indexes for finding due schedules, and a run's current events and stream entries.
     """
 
     atomic = False

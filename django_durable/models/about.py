@@ -28,12 +28,9 @@ def _build_condition(headers: str, key: str) -> str:
 
 
 class HasRowKey(Func):
-    """Tests whether a run concerns a model instance, that is, lists the instance's key in its `about` header.
+    """A database expression that tests whether a run is linked to a model instance with `about=`."""
 
-    The arguments are expressions for the run's headers and for that key.
-    """
-
-    arity = 2
+    arity = 2  # the run's headers, and the instance's key
     output_field = BooleanField()
 
     def as_sql(self, compiler: Any, connection: Any, *args: Any, **kwargs: Any) -> Any:
@@ -42,15 +39,12 @@ class HasRowKey(Func):
 
 
 class _IsAboutAny(Func):
-    """Tests whether a run is linked to any of several model instances by its `about` header.
+    """A database expression that tests whether a run is linked to any of several instances with `about=`."""
 
-    The arguments are the run's id and an array of the instances' keys. The SQL does one index lookup per key,
-    because a single condition would compare every run with every key.
-    """
-
-    arity = 2
+    arity = 2  # the run's id, and an array of the instances' keys
     output_field = BooleanField()
     arg_joiner = " = ANY(ARRAY(SELECT found.id FROM unnest("
+    # Do one index lookup per key, because a single condition would compare every run with every key.
     template = (
         "%(expressions)s::text[]) AS wanted (key), LATERAL (SELECT w.id FROM durable_workflow_status AS w "
         f"WHERE {_build_condition('w.headers', 'wanted.key')} OFFSET 0) AS found))"
@@ -58,10 +52,7 @@ class _IsAboutAny(Func):
 
 
 def is_about(keys: Iterable[str], *, parents: bool = True) -> Q:
-    """Return a Q object for the runs that are linked to any of the given model instances by `about`.
-
-    A key such as "shop.order:42" identifies an instance. It also matches the same instance under the label of
-    a parent, child or renamed model (see `expand_row_keys`).
-    """
+    """Return a Q object for the runs linked to any of these instances, given as keys like "shop.order:42"."""
+    # A run may name the same instance by the label of a parent, child or renamed model.
     keys = expand_row_keys(keys, parents=parents)
     return Q(_IsAboutAny("pk", Value(text_array(key for key in keys if is_storable(key)))))

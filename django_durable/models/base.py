@@ -22,16 +22,13 @@ from django_durable.exceptions.messages import suggestion
 
 
 class Settable(models.Model):
-    """A model that users edit. Saving or deleting a row notifies the workers, which would otherwise poll.
-
-    A row is written to the database that it was loaded from, or else to the database that the workers use.
-    The routers are not consulted, because they might pick a different one.
-    """
+    """The base class of models that users edit, such as queues. Saving or deleting notifies the workers."""
 
     class Meta:
         abstract = True
 
     def save(self, *, using: str | None = None, **options: Any) -> None:
+        # Bypass the routers, which might pick a database that the workers don't use.
         using = using or self._state.db or routing.current()
         super().save(using=using, **options)
         notify_workers(using, ANYTHING)
@@ -47,14 +44,11 @@ M = TypeVar("M", bound=Settable)
 
 
 class PinnedQuerySet(models.QuerySet[M]):
-    """A queryset that notifies the workers when it updates or deletes rows.
-
-    If an enclosing `DatabaseScope` has pinned a database, queries go there instead of where the routers say.
-    That includes the uniqueness checks of Django's forms.
-    """
+    """A queryset that follows `DatabaseScope(pinned=True)`, and notifies workers of updates and deletes."""
 
     @property
     def db(self) -> str:
+        # A pinned database overrides the routers, even for the uniqueness checks of Django's forms.
         return compat.get_explicit_database(self) or routing.pinned() or super().db
 
     def update(self, **values: Any) -> int:
@@ -116,10 +110,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
         return row
 
     def _convert(self, what: str, given: Mapping[str, Any]) -> dict[str, Any]:
-        """Convert the `given` options to field values, keyed by field name.
-
-        Raise InvalidLimit, naming the queue or limit `what`, if an option is unknown or invalid.
-        """
+        """Convert options to {field name: value}. Raise InvalidLimit for an unknown or invalid option."""
         fields = {
             each.name: each
             for each in self.model._meta.concrete_fields
@@ -156,7 +147,7 @@ def valid_period(table: str, column: str) -> models.CheckConstraint:
 
 
 def complete_rate(table: str, limit: str, period: str) -> models.CheckConstraint:
-    """Build a constraint that requires both limit and period, or neither. One alone would limit nothing."""
+    """Build a constraint that requires a rate limit and its period to be both set or both null."""
     return models.CheckConstraint(
         condition=Q(**{f"{limit}__isnull": True, f"{period}__isnull": True})
         | Q(**{f"{limit}__isnull": False, f"{period}__isnull": False}),
@@ -165,7 +156,7 @@ def complete_rate(table: str, limit: str, period: str) -> models.CheckConstraint
 
 
 def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
-    """Convert the option `name` to the field's type. Raise InvalidOption if it is invalid."""
+    """Convert an option's value to the type of a model field. Raise InvalidOption if it is invalid."""
     if value is None and field.null:
         return None
     if isinstance(field, models.DurationField):
@@ -195,10 +186,7 @@ def _validate(what: str, row: models.Model) -> None:
 
 
 def counted(rows: models.QuerySet[Any], column: str) -> Coalesce:
-    """Build a subquery that counts `rows`, giving 0 if there are none.
-
-    `rows` must already be filtered so that its `column` matches the outer row.
-    """
+    """Build a subquery that counts `rows`, a queryset that is filtered by `column=OuterRef(...)`."""
     counts = rows.order_by().values(column).annotate(count=models.Count("*")).values("count")
     return Coalesce(models.Subquery(counts), 0)
 

@@ -38,10 +38,9 @@ class ClaimManager(models.Manager[Any]):
     """Builds and sends the statements that claim runs. See docs/claim.md."""
 
     def claim(self, queue: str, worker: Mapping[str, Any], batch: Sequence[Statement] = ()) -> Claim:
-        """Return a `Claim`, whose methods read this queue and take runs from it. Nothing is sent yet.
+        """Return a `Claim`, with which a worker reads this queue and takes runs from it. No SQL is sent yet.
 
-        `worker` has the worker's executor id and app version, and a token that identifies the claim. The
-        statements of `batch` are sent first, in the claim's first round trip.
+        `worker` holds the worker's id, app version and claim token. `batch` is other SQL to send first.
         """
         return Claim(queue, worker, batch, self.db)
 
@@ -50,16 +49,11 @@ class ClaimManager(models.Manager[Any]):
         return self.claim(params["queue"], params).take_planned(params["ids"])
 
     def adopt(self, executor: UUID, known: Sequence[Run]) -> list[Run]:
-        """Reclaim and return the runs that the database assigns to this worker without its knowledge.
-
-        That happens if a claim committed but its response was lost, for example. `known` has the runs that
-        the worker does know about.
-
-        Each reclaimed run gets a new claim token, so that any writes made under the old claim are rejected.
-        """
+        """Reclaim and return the runs that a worker owns unknowingly, as when a claim's response was lost."""
         ids = text_array(run.id for run in known)
         tokens = uuid_array(run.token for run in known)
         params = {"executor": executor, "ids": ids, "tokens": tokens}
+        # Each run gets a new claim token, so that any writes made under the old claim are rejected.
         return _to_runs(statements.fetch("update_adopted", params, self.db))
 
 
@@ -88,10 +82,7 @@ class Claim:
         return results
 
     def send(self) -> None:
-        """Send the buffered SQL statements, and fill the result lists that the `add` methods returned.
-
-        Outside atomic(), the statements run as one transaction.
-        """
+        """Send the buffered SQL statements in one transaction, and fill in each one's list of result rows."""
         unsent, self._unsent = self._unsent, []
         if unsent:
             answers = statements.fetch_all([statement for statement, _ in unsent], self.using)
@@ -108,30 +99,22 @@ class Claim:
     def add_woken(
         self, slots: int, *, ahead: bool = False, lookback: float | None = None, oldest: int = 0
     ) -> None:
-        """Make the next round trip claim up to `slots` suspended runs whose waits are over.
-
-        `take_first()` and `take_after()` then fill only the slots that are left.
-
-        * `ahead`: whether the claim is prefetching runs.
-        * `lookback`: how many seconds into the past to search for wake-up times, or None for no bound.
-        * `oldest`: the lowest `claim_seq` that a run in progress can have, for skipping dead rows.
-        """
+        """Buffer a statement that claims up to `slots` suspended runs whose waits are over."""
+        # take_first() and take_after() then fill only the slots that are left. `ahead` marks a prefetch.
+        # `lookback` (in seconds) and `oldest` (the lowest claim_seq in use) let the scans skip dead rows.
         self._woken = self.add(
             "update_claimed_woken", slots=slots, ahead=ahead, lookback=lookback, oldest=oldest
         )
 
     def fetch_woken(self) -> list[Run]:
-        """Return the suspended runs that were claimed because their waits are over, in queue order.
-
-        If the claim includes such runs, this sends the buffered statements first.
-        """
+        """Return the suspended runs that `add_woken()` claimed, first sending any buffered SQL."""
         if self._woken is None:
             return []
         self.send()
         return _sort_runs(self._woken)
 
     def take_first(self, slots: int) -> list[Run] | None:
-        """Claim and return the queue's first unlocked runs, or None if the planner has to choose the runs."""
+        """Claim and return the queue's first unlocked runs. Return None if a limit or a pause may apply."""
         rows = self._fetch("update_claimed_from_front", slots=slots if self._woken is None else None)
         return _sort_runs(rows) if rows else None
 
@@ -150,16 +133,15 @@ class Claim:
     # Windows, which take no locks
 
     def add_first_window(self, size: int) -> Rows:
-        """Add a query for the queue's first `size` rows. The returned list is filled when it is sent."""
+        """Buffer a query for the first `size` queued runs. Return a list that `send()` fills."""
         return self.add("select_waiting_runs", rank=HEAD[0], line=HEAD[1], size=size)
 
     def read_window(
         self, after: Position, size: int, stretch: int, excluded: Exclusions
     ) -> tuple[list[Candidate], Position | None]:
-        """Read up to `size` queued runs that follow the position `after`, skipping the `excluded` ones.
+        """Read the next `size` queued runs that aren't excluded, scanning at most `stretch` rows.
 
-        The scan gives up after `stretch` rows. Return (runs, position at which it gave up). The position is
-        None if the scan found enough runs or reached the end of the queue.
+        Return the runs and, if the scan was cut short, the queue position at which to resume it.
         """
         # In SQL, '' stands for the null partition and the null key.
         partitions = [name or "" for name in excluded.partitions]
@@ -178,20 +160,13 @@ class Claim:
         return [Candidate(*row) for row in rows], reached
 
     def list_groups(self, after: str | None, count: int, full: Sequence[str]) -> Rows:
-        """Return one page of the groups (partitions or limit keys) that have queued runs, sorted by name.
-
-        The page covers up to `count` groups whose names follow `after`. Each row has a group's name, the
-        queue position of its first run, and its number within the page. The groups in `full` are omitted,
-        except at the end of a complete page, where the caller needs the name to request the next page.
-        """
+        """Return one page of the partitions or limit keys that have queued runs, sorted by name."""
+        # Groups in `full` are omitted, unless one ends the page: the next page starts after its name.
         return self._fetch("select_waiting_groups", after=after, groups=count, full=SEPARATOR.join(full))
 
     def read_groups(self, starts: Sequence[GroupCursor], excluded_keys: Sequence[str]) -> Rows:
-        """Read the next queued runs of several partitions or limit keys.
-
-        Each item of `starts` names one of them, the position to read after, and how many runs to read. A read
-        continues into lower priorities, and skips runs whose limit key is in `excluded_keys`.
-        """
+        """Read the next queued runs of several partitions or limit keys, each from its own cursor."""
+        # Unlike add_cursor_window(), this continues into lower priorities.
         return self._fetch(
             "select_waiting_of_groups", keys=SEPARATOR.join(excluded_keys), **_to_columns(starts)
         )
@@ -199,11 +174,8 @@ class Claim:
     def add_cursor_window(
         self, cursors: Sequence[GroupCursor], excluded_keys: list[str], *, by_group: bool
     ) -> Rows:
-        """Buffer a query for the queued runs that follow each position in `cursors`, at the same priority.
-
-        It skips runs whose limit key is in `excluded_keys`. If `by_group` is true, each cursor reads only its
-        own partition or limit key. The returned list is filled when the query is sent.
-        """
+        """Buffer a query for the queued runs after each cursor. Return a list that `send()` fills."""
+        # Each cursor reads only its own priority and, with `by_group`, its own partition or limit key.
         statement = "select_waiting_of_groups_after_cursor" if by_group else "select_waiting_after_cursor"
         return self.add(statement, keys=excluded_keys, **_to_columns(cursors))
 
@@ -217,16 +189,10 @@ class Claim:
         *,
         commits: bool = False,
     ) -> list[Run]:
-        """Claim and return the runs with these ids, either all of them or none.
-
-        None are claimed if one is locked, is no longer queued, or would exceed the limit of its limit key.
-
-        * `starts`: a (run id, counter name) pair for each rate limit that a run counts toward.
-        * `keys`: the SQL parameters for checking the limit keys, from `UsageCounter.build_check()`.
-        * `commits`: whether to send COMMIT in the same round trip.
-        """
+        """Claim and return all these runs, or none if any is locked, no longer queued or over its limit."""
+        # `keys` has the parameters for checking the limit keys, from UsageCounter.build_check().
         rows = self.add("update_claimed_planned", ids=text_array(ids), **keys)
-        if starts:
+        if starts:  # Count each run toward its rate limits.
             started, buckets = zip(*starts, strict=True)
             self.add("insert_starts_of_claim", ids=text_array(started), buckets=text_array(buckets))
         if commits:
@@ -236,7 +202,7 @@ class Claim:
         return [runs[run_id] for run_id in ids if run_id in runs]
 
     def lock_runs(self, ids: list[str]) -> tuple[set[str], set[str]]:
-        """Lock queued runs. Return the ids that were locked, and those that other transactions hold."""
+        """Try to lock these queued runs. Return (ids locked here, ids locked by other transactions)."""
         locked = self.add("lock_planned_runs", ids=text_array(ids))
         queued = self._fetch("select_still_waiting", ids=text_array(ids))
         ours = {run_id for (run_id,) in locked}

@@ -34,10 +34,9 @@ class ExecutorQuerySet(models.QuerySet["Executor"]):
         return self.alive().filter(format__lt=formats.OLDEST_COMPATIBLE)
 
     def renew(self, executor_id: UUID, lease: timedelta, steps: Mapping[str, object] | None = None) -> bool:
-        """Record a worker's heartbeat, and make its lease last for the duration `lease` from now.
+        """Record a worker's heartbeat and its steps in progress, and extend its lease.
 
-        `steps` describes its long-running steps. Return False if the worker's row is gone because the worker
-        was presumed dead.
+        Return False if the worker was presumed dead and its row has been deleted.
         """
         row = self.filter(id=executor_id)
         until = ClockTimestamp() + Seconds(lease)
@@ -81,10 +80,7 @@ class Executor(models.Model):
 
     @property
     def stuck_runs(self) -> list[tuple[str, float]]:
-        """(run id, seconds) for each run whose code was still executing although it should have stopped.
-
-        The worker reported these runs in its last heartbeat.
-        """
+        """The worker's runs that were told to stop but haven't, as (run id, seconds overdue) pairs."""
         return [(run_id, seconds) for run_id, seconds in (self.steps or {}).get(STUCK_RUNS, ())]
 
     @property
@@ -147,21 +143,18 @@ class AppVersion(models.Model):
 
 
 def get_latest_version(using: str) -> str | None:
-    """Return the name of the most recently promoted version, if there is one."""
+    """Return the name of the latest app version, or None if no worker has registered one."""
     return AppVersion.objects.using(using).values_list("name", flat=True).first()
 
 
 def build_promotion_time() -> models.Func:
-    """Return an expression for a `promoted_at` that makes a version the latest.
-
-    It is the current time, or just after the newest `promoted_at` if the clock has been set back.
-    """
+    """Return an expression for the current time, adjusted to be later than every version's `promoted_at`."""
     last = models.Subquery(AppVersion.objects.values("promoted_at")[:1])
-    return Greatest(ClockTimestamp(), last + timedelta.resolution)
+    return Greatest(ClockTimestamp(), last + timedelta.resolution)  # The clock may have been set back.
 
 
 def set_latest(name: str) -> None:
-    """Make a version the latest, as after a rollback. Raise DoesNotExist if it is not registered."""
+    """Mark an app version as the latest, as when reverting a deploy. Raise DoesNotExist if it is unknown."""
     versions = AppVersion.objects.using(routing.current())
     updated = versions.filter(pk=name).update(promoted_at=build_promotion_time())
     if not updated:

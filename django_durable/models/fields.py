@@ -78,10 +78,11 @@ class StatusField(TextColumn):
 
 
 class ElementsIndex(models.Index):
-    """A GIN index on an array. `fastupdate` is off, because lookups are for recently written rows."""
+    """A GIN index on the elements of an array column."""
 
     def create_sql(self, model: Any, schema_editor: Any, using: str = "", **kwargs: Any) -> Any:
         statement: Any = super().create_sql(model, schema_editor, using=" USING gin", **kwargs)
+        # Turn off fastupdate, because lookups are for recently written rows.
         statement.parts["extra"] = f" WITH (fastupdate = off){statement.parts['extra']}"
         return statement
 
@@ -114,7 +115,7 @@ class Joined(models.Func):
 
 
 class ErrorType(models.Func):
-    """A database function that extracts the first exception type from a run's JSON-encoded error.
+    """A database function that extracts the exception's type from a run's JSON-encoded error.
 
     It is the ORM equivalent of sql/fragments/error_type.sql.
     """
@@ -139,7 +140,7 @@ class ErrorCause(models.Func):
 
 
 class KeyField(TextColumn):
-    """A text primary key without Django's extra index for LIKE, which every claim would have to update."""
+    """A text primary key without the extra index that Django adds for LIKE, which would slow down claims."""
 
     def db_type(self, connection: Any) -> str:
         return "TEXT"  # Django adds that index only if the type is the lowercase "text".

@@ -85,17 +85,14 @@ class LimitInUse(NamedTuple):
 
 
 class KeyLimit(NamedTuple):
-    """The concurrency limit, rate limit and hold (a temporary pause) that apply to one limit key.
-
-    `source` is the key of the `Limit` row that applies, which may be a pattern. Times are Unix timestamps.
-    """
+    """The concurrency limit, rate limit and hold (a temporary pause) that apply to one limit key."""
 
     key: str
-    source: str | None
+    source: str | None  # the key of the Limit row that applies, which may be a pattern
     max_running: int | None
     max_starts: int | None
     window: timedelta | None
-    held_until: float | None
+    held_until: float | None  # a Unix timestamp, like `now`
     now: float
 
     @property
@@ -136,8 +133,7 @@ def count_pattern_usage(
 ) -> dict[str, tuple[int, int, int]]:
     """Map each limit pattern, such as "user:*", to (runs in progress, rate limit used, queued runs).
 
-    The first two numbers are the highest of any matching limit key, and the third is the total for all of
-    them. `queued` maps each limit key to its number of queued runs.
+    The first two describe the busiest matching key, and the last is the total of all matching keys.
     """
     if not patterns:
         return {}
@@ -180,10 +176,7 @@ def _wake_waiters(keys: Collection[str], using: str) -> None:
 
 
 def _is_key_of_task(key: str) -> bool:
-    """Return whether this limit key stands for a task of another library, such as Celery.
-
-    Pausing such a key pauses the task, so the caller has to notify the workers.
-    """
+    """Return whether this is the limit key that is generated for a task of a library such as Celery."""
     return any(key.startswith(adapter.limit_key_prefix) for adapter in adapters)
 
 
@@ -271,8 +264,8 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
     def lift(self, key: str) -> bool:
         """End the pause that `hold()` put on a limit key, and return whether there was one.
 
-        If this is called inside a transaction, steps with that key keep their slots until the transaction
-        ends.
+        If you call this in a transaction, steps with that key wait for it to end, and occupy their worker
+        slots meanwhile.
         """
         key = check_identifier("limit key", key)
         using = self.here.db
@@ -380,8 +373,8 @@ def _check_keys(keys: Iterable[str]) -> list[str]:
 class Limit(Settable):
     """The concurrency limit and rate limit shared by all runs with one limit key.
 
-    If `pattern` is set, a key such as "user:*" gives these limits separately to each matching key that has no
-    `Limit` of its own.
+    With `pattern=True`, the key is a wildcard such as "user:*". Each matching key is then limited separately,
+    unless it has its own `Limit`.
     """
 
     key = KeyField(_("key"), primary_key=True, validators=[validate_key])
@@ -456,7 +449,7 @@ class Limit(Settable):
 
     @property
     def looks_like_pattern(self) -> bool:
-        """Whether the key ends with `*` although the limit is not a pattern, which is usually a mistake."""
+        """Whether the key ends with `*` although `pattern` is False, which is usually a mistake."""
         return self.key.endswith("*") and not self.pattern
 
     def clean(self) -> None:

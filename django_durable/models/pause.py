@@ -30,15 +30,12 @@ from django_durable.registry import workflows
 
 
 class WorkflowPause(NamedTuple):
-    """Describes a paused workflow or task, whose runs workers don't claim.
-
-    A pause normally lasts until the workflow is resumed, and `limit_key` is None. If a task was paused by
-    calling `Limit.objects.hold()` on its limit key, `limit_key` is that key, and the pause ends at `until`.
-    """
+    """Describes a paused workflow or task, whose runs workers don't claim."""
 
     name: str
     until: datetime
     seconds_left: float
+    # This is set if Limit.objects.hold() paused a task. Other pauses last until the workflow is resumed.
     limit_key: str | None
 
 
@@ -143,11 +140,9 @@ def _build_queryset(task_prefixes: tuple[str, ...]) -> QuerySet[LimitHold, Mappi
 
 
 def _find_task(key: str) -> str | None:
-    """Return the name of the task, such as a Celery task, that this limit key belongs to, or None.
-
-    The name comes from the key, so this process need not have loaded the task.
-    """
+    """Return the task's name if this limit key was generated for a task, as for Celery. Otherwise None."""
     for adapter in adapters:
+        # This must work even if this process hasn't loaded the task.
         name = key.removeprefix(adapter.limit_key_prefix)
         is_other_workflow = workflows.knows(name) and workflows.get(name).function is not adapter.get_body()
         if name != key and not is_other_workflow:

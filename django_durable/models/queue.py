@@ -1,4 +1,4 @@
-"""The table of queues and their limits, and the table that orders runs which must execute one at a time."""
+"""The models for queues, and for the order of runs that must execute one at a time."""
 
 from __future__ import annotations
 
@@ -166,7 +166,7 @@ class Queue(Settable):
 
     @property
     def as_limits(self) -> QueueLimits:
-        """The queue's limits, and whether it is fair or paused, in the form that the planner uses."""
+        """The queue's limits and options, for the code that chooses which runs to claim."""
         limits = {limit: getattr(self, limit) for limit in LIMITS}
         return QueueLimits(**limits, fair=self.fair, paused=self.paused_at is not None)
 
@@ -190,10 +190,10 @@ class Queue(Settable):
 class Turn(models.Model):
     """A run's place in a line of runs that must execute one at a time, such as one customer's jobs.
 
-    `key` identifies the line. Database triggers write these rows. After a run has stopped, its row remains
-    until a worker has let the next run start. See docs/adr/0011-turns.md.
+    See docs/adr/0011-turns.md.
     """
 
+    # Triggers write these rows. A stopped run's row remains until a worker has let the next run start.
     pk = models.CompositePrimaryKey("workflow_id", "key")
     workflow_id = models.TextField()
     key = models.TextField(db_comment="The runs of one key execute one at a time")

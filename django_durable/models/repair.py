@@ -1,8 +1,7 @@
 """Repairs the sequences and transaction ids of rows that were copied from another server.
 
-A logical replica and a fixture have the rows, but not the values of their sequences. New rows would collide
-with them, or overtake them in a queue. Any copy may have transaction ids that the server has not reached, and
-every poll would mistake those runs for new arrivals.
+Logical replication and fixtures don't copy sequences, so new rows could collide with old ones or jump the
+queue. Copied transaction ids may lie in this server's future, so every poll would treat their runs as new.
 """
 
 from __future__ import annotations
@@ -68,10 +67,9 @@ def list_worker_databases(using: str) -> list[str]:
 
 
 def find_lagging_sequences(using: str, most: int | None = None) -> dict[str, int]:
-    """Find the PostgreSQL sequences that are behind the numbers stored in rows, as after a restore.
+    """Return {name: highest value in use} for sequences that lag behind their columns, as after a restore.
 
-    Return {sequence name: highest number in use}. This reads all unfinished runs that are not queued. With
-    `most`, it reads only a sample of the latest.
+    This scans the unfinished runs that aren't queued. Pass `most` to sample only the latest ones.
     """
     # Read the rows first. Otherwise a number that is drawn in between would look like a lag.
     highest = _read_highest_numbers(using, most)

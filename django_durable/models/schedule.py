@@ -118,12 +118,12 @@ class Schedule(Settable):
 
 
 def _check_times(row: Schedule) -> None:
-    """Check the cron expression or interval. Use UTC, so that an invalid zone is not reported here too."""
+    """Raise InvalidOption unless the schedule has either a valid cron expression or a valid interval."""
     if row.cron is None and row.interval is None:
         raise InvalidOption("a schedule needs a cron expression or an interval")
     if row.cron is not None and row.interval is not None:
         raise InvalidOption("a cron expression and an interval are mutually exclusive; set only one")
-    build_times(row.cron, row.interval, "UTC")
+    build_times(row.cron, row.interval, "UTC")  # An invalid time zone is reported separately.
 
 
 CHECKS: dict[str, Callable[[Schedule], object]] = {

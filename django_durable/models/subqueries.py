@@ -1,4 +1,4 @@
-"""Subqueries for lists of runs. Compiling them with the ORM would take longer than executing them."""
+"""Subqueries for lists of runs, written in raw SQL because the ORM is slow to compile them."""
 
 from __future__ import annotations
 
@@ -16,12 +16,9 @@ class FirstStep(Func):
 
 
 class CurrentExecution(Func):
-    """A subquery that shows what a run is doing, given the ids of the run and its worker.
+    """A subquery for what a run is doing: [worker's name, step in progress, last recorded step], as JSON."""
 
-    It selects the JSON array [worker's name, step in progress, last recorded step].
-    """
-
-    arity = 2
+    arity = 2  # the ids of the run and its worker
     output_field = JSONField()
     template = """(
         SELECT jsonb_build_array(e.hostname || ':' || e.pid, e.steps -> run.id -> -1, (

@@ -147,7 +147,7 @@ def register() -> None:
 
 
 def _mark_loaded_run(instance: WorkflowStatus, raw: bool, **_: Any) -> None:
-    """Give a queued run from a fixture an impossible transaction id, which `repair_database()` replaces.
+    """Mark a queued run from a fixture, so that `repair_database()` gives it a new transaction id.
 
     With the fixture's old id, a running worker would not notice that the run is new.
     """
@@ -170,6 +170,6 @@ class _AdoptOnCommit(partial[None]):
 
 
 def adopt_loaded_runs(using: str) -> None:
-    """After a fixture has loaded runs, fix their sequences and transaction ids, and notify the workers."""
+    """Repair the database after `loaddata` has inserted runs, and notify the workers of them."""
     repair_database(using)
     notify_workers(using, ANYTHING)

@@ -26,11 +26,7 @@ R = TypeVar("R")
 
 
 def skipping_refused_runs(act: Callable[[list[str]], R], using: str) -> R:
-    """Call `act(ids_to_skip)`, which changes the status of runs, in a transaction. Return its result.
-
-    If a receiver of the `transition` signal rejects one run's change, roll back and call `act` again with
-    that run's id added to the list. Raise Refused after too many rejections.
-    """
+    """Call `act(ids_to_skip)` in a transaction, retrying without each run that a signal receiver rejects."""
     refused: list[str] = []
     while True:
         try:
@@ -81,9 +77,8 @@ def _send(run: WorkflowStatus | Run, verb: str, using: str) -> None:
 def isolate_commit_hooks(using: str) -> None:
     """Make the open transaction's `on_commit()` callbacks log their errors instead of raising them.
 
-    The callbacks belong to different runs, so one must not affect the others.
-
-    Django would skip the callbacks after one that raises, and the commit would appear to have failed.
+    The callbacks belong to different runs. An error in one must not skip the others, or make the commit
+    appear to have failed.
     """
     hooks = compat.get_commit_hooks(connections[using])
     hooks[:] = [(savepoints, partial(_call_commit_hook, hook), False) for savepoints, hook, _ in hooks]

@@ -1,8 +1,7 @@
 """Stores instances of the project's own classes: enum members, dataclasses and named tuples.
 
-An instance is stored only if every process can import its class by name. Reading it imports the class's
-module, if `imports` allows that, and checks that the class is still of the same kind. No constructor is
-called.
+The class must be importable by name in every process. Loading an instance imports its module, if that is
+allowed, but calls no constructor.
 """
 
 from __future__ import annotations
@@ -35,9 +34,9 @@ def type_name(cls: type) -> str:
 
 
 def find_class(path: str, *, importing: bool = False) -> type | None:
-    """Return the class at `path`, or None. Unless `importing` is set, search only loaded modules.
+    """Return the class at a "module:name" path, or None. Import the module only if `importing` is true.
 
-    Raise LookupError if the module may not be imported, or if the import fails.
+    Raise LookupError if the import is forbidden or fails.
     """
     module_name, _, qualname = path.partition(":")
     try:
@@ -54,20 +53,18 @@ def is_importable(cls: type) -> bool:
 
 
 def native_base(cls: type) -> type:
-    """Return the nearest base class written in C, which allocates and lays out the instances."""
+    """Return the nearest base class that is implemented in C, such as `object` or `dict`."""
     while cls.__flags__ & HEAP_TYPE and cls.__base__ is not None:
         cls = cls.__base__
     return cls
 
 
 def set_attribute(instance: Any, name: str, value: Any) -> None:
-    """Store an attribute in its slot or in `__dict__`, bypassing `__setattr__` and properties.
-
-    Skip a callable value that would replace a method.
-    """
+    """Store an attribute in its slot or in `__dict__`, bypassing `__setattr__` and properties."""
     inherited = getattr_static(type(instance), name, None)
     if type(inherited) in (MemberDescriptorType, GetSetDescriptorType) and not name.endswith("__"):
         inherited.__set__(instance, value)
+    # Don't let a callable value replace a method.
     elif not (callable(value) and hasattr(type(inherited), "__get__")):
         if not type(instance).__dictoffset__:
             raise AttributeError(f"{type_name(type(instance))} has no attribute {name!r}")
@@ -116,7 +113,7 @@ def load_enum(data: list[Any]) -> Enum:
 
 
 def dump_dataclass(instance: Any) -> StoredInstance:
-    """Return the class path and attributes of a dataclass instance, without values cached by descriptors."""
+    """Return a dataclass instance's class path and attributes, omitting cached properties."""
     kind = type(instance)
     path = _get_importable_path(kind)
     if native_base(kind) is not object:
@@ -168,12 +165,8 @@ def _get_importable_path(kind: type) -> str:
 
 
 def _split_record(data: list[Any]) -> tuple[Any, Any]:
-    """Return (class, content) for the stored [class path, content] of an enum, dataclass or named tuple.
-
-    The content is an enum member's name, a flag's number or a dict of fields. Raise LookupError if the class
-    can't be imported.
-    """
-    path, content = data
+    """Return the class and the data of a serialized enum member, dataclass or named tuple."""
+    path, content = data  # The content is an enum member's name, a flag's number or a dict of fields.
     if type(path) is not str or type(content) not in (str, int, dict):
         raise TypeError("expected a class path, followed by an enum member or field values")
     kind = find_class(path, importing=True)

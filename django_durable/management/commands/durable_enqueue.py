@@ -120,7 +120,7 @@ def _get_function(declaration: WorkflowDeclaration) -> Callable[..., Any]:
 
 
 def _list_annotated_types(function: Callable[..., Any], name: str) -> set[str]:
-    """Return the names of the types in a parameter's annotation, which isn't evaluated if it is a string."""
+    """Return the type names in a parameter's annotation, such as {"int", "None"} for `int | None`."""
     parameter = get_signature(function).parameters.get(name)
     if parameter is None or parameter.annotation is parameter.empty:
         return set()
@@ -133,10 +133,7 @@ def _list_annotated_types(function: Callable[..., Any], name: str) -> set[str]:
 
 
 def _find_surprise(name: str, text: str, value: Any) -> str | None:
-    """Return a warning if the command-line argument `name=text` was probably parsed in an unintended way.
-
-    For example, `True` isn't JSON, so its parsed `value` is a string. Return None if nothing looks wrong.
-    """
+    """Return a warning if a command-line value is probably a mistake, such as `True` for JSON's `true`."""
     if text in PYTHON_CONSTANTS:
         return f"passes the string {text!r}; did you mean {name}={PYTHON_CONSTANTS[text]}?"
     if value == text and text.lstrip().startswith(("[", "{", '"')):

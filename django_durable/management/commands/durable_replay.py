@@ -152,11 +152,7 @@ class Command(DurableCommand):
 
 
 def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatus]:
-    """Exclude the runs that workers of the current app version would never handle.
-
-    A run of another version is kept only if that version has no live worker left and the run may need an undo
-    or a failure handler. If no app version is set, return all of `runs`.
-    """
+    """Exclude the runs that workers of the current app version would never handle."""
     if not (version := settings().app_version):
         return runs
     preferred = Coalesce(KT("headers__preferred_version"), "app_version", output_field=TextField())
@@ -164,6 +160,7 @@ def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatu
     has_follow_ups = Q(headers__has_any_keys=[UNDO_HEADER, HANDLER_HEADER, VERSION_HEADER])
     found: QuerySet[Any] = runs.alias(served_by=served_by)
     found = found.filter(Q(served_by=None) | Q(served_by=version))
+    # If a run's own version has no live worker, this version may execute its undo or failure handler.
     return found.filter(Q(app_version=None) | Q(app_version=version) | has_follow_ups)
 
 

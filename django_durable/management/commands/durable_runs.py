@@ -197,11 +197,7 @@ def _change_batch(verb: str, ids: list[str], using: str, options: dict[str, Any]
 
 
 def _describe_skipped(chosen: SelectedRuns, verb: str, late: int = 0) -> str:
-    """Return a message such as "3 skipped: 3 not found", or "" if none of the selected runs is skipped.
-
-    `verb` is "skipped" or "would be skipped". `late` is the number of runs that were skipped because they
-    changed after they were selected.
-    """
+    """Return a message such as "3 skipped: 3 not found", or "" if none of the selected runs is skipped."""
     others = {"not found": chosen.missing, "changed in the meantime": late}
     parts = [
         refusals.summarize(chosen.refused),
@@ -212,7 +208,7 @@ def _describe_skipped(chosen: SelectedRuns, verb: str, late: int = 0) -> str:
 
 
 def _get_error(run: Any, reasons: Sequence[Reason]) -> str | None:
-    """Return the class name of the error that made the run fail, or after which it is retrying."""
+    """Return the class name of the last error of a failed or retrying run."""
     if run.status == Status.ERROR:
         return format_error_type(run.cause)
     return next((reason.error for reason in reasons if reason.error), None)

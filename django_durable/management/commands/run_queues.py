@@ -195,21 +195,18 @@ class Command(BaseCommand):
         return ExitStatus(parent.run(), is_hung=False)
 
     def _run_forked(self, arguments: list[str], options: WorkerOptions, number: int) -> None:
-        """Run a worker in a forked child process. `number` is the child's number, starting at 1.
-
-        First start the fork server, which creates the processes for isolated steps. This process has no
-        threads yet, so the server can safely be forked from it and share its memory.
-        """
+        """Run a worker in a forked child process. `number` is the child's number, starting at 1."""
         if options.core is not None:
             pin_to_core(options.core + number - 1)
+        # The fork server creates the processes for isolated steps. Fork it now, while this process has no
+        # threads, so that the two can safely share memory.
         process_pool.fork_server.start_as_fork()
         type(self)().run_from_argv([sys.argv[0], "run_queues", "--skip-checks", *arguments])
 
     def _require_databases(self, using: str, *, waits: bool) -> None:
         """Raise CommandError if a database is misconfigured or not migrated.
 
-        A database that is down is not an error, because the worker will wait for it. If `waits` is true,
-        first wait for a `migrate` that was started at the same time.
+        A database that is down is not an error, because the worker will wait for it.
         """
         from django_durable.worker.startup import (  # needs the driver
             find_permanent_error,
