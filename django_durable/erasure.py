@@ -137,9 +137,9 @@ def _is_complete(report: Progress) -> bool:
     return report["row_deleted"] and not _list_pending(report["kept"])
 
 
-def _list_pending(kept: dict[str, str]) -> list[str]:
+def _list_pending(reasons: dict[str, str]) -> list[str]:
     """Return the ids of the runs that `erase()` still has to delete, omitting those of other people."""
-    return [run for run, reason in kept.items() if reason not in (Kept.SHARED, Kept.READER, Kept.HOLDER)]
+    return [run for run, reason in reasons.items() if reason not in (Kept.SHARED, Kept.READER, Kept.HOLDER)]
 
 
 def _find_unfinished(ids: Collection[str], using: str) -> list[str]:

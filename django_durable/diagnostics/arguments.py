@@ -98,12 +98,12 @@ def _unwrap(stored: Any) -> PlainCall | None:
     return next(filter(None, (adapter.unwrap(kwargs) for adapter in adapters)), None)
 
 
-def _read_message(result: Any, stored: Any, message: PlainCall) -> PlainCall | None:
+def _read_message(redacted_input: Any, stored_input: Any, message: PlainCall) -> PlainCall | None:
     """Return a task message's arguments, hiding whatever the project or a library such as Celery redacts."""
-    if isinstance(result, str):  # The project's redaction function has replaced the whole input.
+    if isinstance(redacted_input, str):  # The project's redaction function has replaced the whole input.
         return None
-    before = _read_plain_call(stored["kwargs"])
-    after = _read_plain_call(result.get("kwargs")) if isinstance(result, dict) else None
+    before = _read_plain_call(stored_input["kwargs"])
+    after = _read_plain_call(redacted_input.get("kwargs")) if isinstance(redacted_input, dict) else None
     if before is None or after is None:
         return PlainCall(HIDDEN, HIDDEN)
     return PlainCall(*map(_choose, before, after, message))

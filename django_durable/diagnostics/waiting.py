@@ -210,14 +210,14 @@ def check_worker(run: Any, workers: AbleWorkers) -> Reason | None:
     return Reason(cause=Cause.WORKER_SILENT, text=text, todo=todo, since=since, until=until)
 
 
-def _explain_event(rest: str, run: Any, using: str) -> Reason:
+def _explain_event(id_and_key: str, run: Any, using: str) -> Reason:
     """Return the `Reason` for a run that is waiting for another run to publish an event."""
     # A space separates the run id from the event key, but both may also contain spaces.
-    words = rest.split(" ")
+    words = id_and_key.split(" ")
     ids = [" ".join(words[:count]) for count in range(1, min(len(words), MAX_SPACES))]
     found = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("pk", flat=True).first()
     publisher = found or words[0]
-    key = rest.removeprefix(publisher).strip()
+    key = id_and_key.removeprefix(publisher).strip()
     text = _("Waiting for event '%(key)s' of run %(id)s.") % {"key": key, "id": publisher}
     return Reason(cause=Cause.EVENT, text=text, topic=key, runs=(publisher,), until=run.wake_at)
 
@@ -409,7 +409,7 @@ class WhyWaiting:
         full = self._full_limits(run) if run.queue in self.queues else []
         yield from full
         if not self.in_brief:
-            yield from self._position(run, is_held=is_held or bool(full))
+            yield from self._position(run, is_blocked=is_held or bool(full))
 
     def _full_limits(self, run: Any) -> list[Reason]:
         if run.queue not in self._limits:
@@ -420,10 +420,10 @@ class WhyWaiting:
         of_workers = limits.explain_worker_limit(run, self.workers.able(run))
         return found if of_workers is None else [*found, of_workers]
 
-    def _position(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
+    def _position(self, run: Any, *, is_blocked: bool) -> Iterator[Reason]:
         """Yield a `Reason` that says how many runs are queued ahead of this one, or that it starts next."""
         paused = list_paused_names(self.pauses)
-        if not is_held and run.pk in _next_to_start(run.queue, paused, self.using):
+        if not is_blocked and run.pk in _next_to_start(run.queue, paused, self.using):
             yield self._next(run)
             return
         line = WorkflowStatus.objects.using(self.using).filter(queue=run.queue, line__isnull=False)

@@ -194,10 +194,10 @@ class Recovery:
         done.returned += len(rows) - parked
         return len(rows) >= self.batch
 
-    def _expired_orphans(self, found: list[UUID]) -> list[UUID]:
+    def _expired_orphans(self, orphans: list[UUID]) -> list[UUID]:
         """Return the workers that have owned runs for a whole lease period without an `Executor` row."""
         now = self.clock()
-        self._orphans = {orphan: self._orphans.get(orphan, now) for orphan in found}
+        self._orphans = {orphan: self._orphans.get(orphan, now) for orphan in orphans}
         return [orphan for orphan, since in self._orphans.items() if now - since >= self.lease]
 
 

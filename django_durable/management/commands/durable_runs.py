@@ -159,7 +159,7 @@ class Command(DurableCommand):
                 failed += len(result.failed)
                 progress.advance(len(ids))
         self.stdout.write(f"{changed:,} {done}")
-        if skipped := _describe_skipped(chosen, "skipped", late=max(count - changed - failed, 0)):
+        if skipped := _describe_skipped(chosen, "skipped", outdated=max(count - changed - failed, 0)):
             if options["ids"] and not (changed or failed):
                 raise CommandError(skipped)
             self.stderr.write(skipped, self.style.WARNING)
@@ -196,9 +196,9 @@ def _change_batch(verb: str, ids: list[str], using: str, options: dict[str, Any]
     return apply_to_batch(verb, lambda part: command(part, using=using, **more).changed, ids, using)
 
 
-def _describe_skipped(chosen: SelectedRuns, verb: str, late: int = 0) -> str:
+def _describe_skipped(chosen: SelectedRuns, verb: str, outdated: int = 0) -> str:
     """Return a message such as "3 skipped: 3 not found", or "" if none of the selected runs is skipped."""
-    others = {"not found": chosen.missing, "changed in the meantime": late}
+    others = {"not found": chosen.missing, "changed in the meantime": outdated}
     parts = [
         refusals.summarize(chosen.refused),
         *(f"{count:,} {why}" for why, count in others.items() if count),

@@ -132,7 +132,7 @@ class Command(BaseCommand):
         from django_durable.worker.worker import Worker
 
         using = _parse_options(options).using
-        self._require_databases(using, waits=not (options["child"] or options["burst"]))
+        self._require_databases(using, awaits_migrate=not (options["child"] or options["burst"]))
         discovery.import_all()  # The connections and the defaults depend on the project's code.
         parsed = _parse_options(options)
         if forks.expects_isolated_code(parsed) and not options["child"]:
@@ -165,7 +165,7 @@ class Command(BaseCommand):
 
     def _run_supervisor(self, options: dict[str, Any]) -> ExitStatus:
         using = _parse_options(options).using
-        self._require_databases(using, waits=not options["burst"])
+        self._require_databases(using, awaits_migrate=not options["burst"])
         close_unless_in_transaction()
         reloads = self._reloads(options)
         if options["preload"]:
@@ -203,7 +203,7 @@ class Command(BaseCommand):
         process_pool.fork_server.start_as_fork()
         type(self)().run_from_argv([sys.argv[0], "run_queues", "--skip-checks", *arguments])
 
-    def _require_databases(self, using: str, *, waits: bool) -> None:
+    def _require_databases(self, using: str, *, awaits_migrate: bool) -> None:
         """Raise CommandError if a database is misconfigured or not migrated.
 
         A database that is down is not an error, because the worker will wait for it.
@@ -217,7 +217,7 @@ class Command(BaseCommand):
             require_postgres(alias)
             if reason := find_permanent_error(alias):
                 raise CommandError(f"Database {alias!r} cannot be used as it is configured: {reason}")
-        if waits:
+        if awaits_migrate:
             wait_for_migrations(using, self.requests)
         with suppress(DatabaseError, InterfaceError):  # The database is down, or it denies the query.
             if missing := missing_migrations(using):
