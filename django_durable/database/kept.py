@@ -379,7 +379,7 @@ def refresh_connections() -> None:
 
 
 def expire_set_up() -> None:
-    """Make this thread's next query send `connection_created` again, as a new connection would.
+    """Resend `connection_created` at this thread's next query, if it uses a pool or CONN_MAX_AGE = 0.
 
     Call this after restoring a run's context, such as its tenant, which the signal's receivers may depend on.
     """

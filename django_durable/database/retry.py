@@ -231,7 +231,7 @@ def is_transient(error: BaseException) -> bool:
 
 
 def is_outage(error: BaseException, using: str) -> bool:
-    """Return whether `error` means that this database is unreachable, read-only or out of resources."""
+    """Return whether `error` means a lost connection, or a server that is read-only or out of resources."""
     if is_stale(error):
         return True
     # Built-in exceptions don't support weak references.

@@ -236,7 +236,7 @@ def check_edited(edited: Any, stored: Any) -> None:
 
 
 def _find_special_types(value: Any) -> Iterator[tuple[str, str]]:
-    """Yield the type of each serialized object in `value` that users may not add when they edit arguments.
+    """Yield the restricted types in stored JSON: those that users may not add when they edit arguments.
 
     Each type is a pair, such as the tag "dataclass" and the class's import path.
     """

@@ -107,7 +107,7 @@ class Pruner:
         return done
 
     def _begin_pass(self, rule: Rule) -> datetime | None:
-        """Return when the oldest run to consider for deletion finished, or None if no run is old enough."""
+        """Return the completion time of the oldest candidate for deletion, or None if there is none."""
         # Some old runs can't be deleted yet. If there are many, resume where the previous search ended, so
         # that only an occasional full pass has to read past them.
         params = {"status": rule.status, "age": rule.age, "resume_at": self._cutoffs.get(rule), "many": BATCH}

@@ -140,7 +140,7 @@ def _build_queryset(task_prefixes: tuple[str, ...]) -> QuerySet[LimitHold, Mappi
 
 
 def _find_task(key: str) -> str | None:
-    """Return the task's name if this limit key was generated for a task, as for Celery. Otherwise None."""
+    """Return the name of the task (such as a Celery task) that this limit key was generated for, or None."""
     for adapter in adapters:
         # This must work even if this process hasn't loaded the task.
         name = key.removeprefix(adapter.limit_key_prefix)
