@@ -9,13 +9,12 @@ from __future__ import annotations
 import logging
 from collections.abc import Iterator
 from datetime import datetime, timedelta
-from itertools import chain
 from typing import NamedTuple
 
 from django_durable.core.cron import build_times
 from django_durable.database import statements
 from django_durable.database.notifications import notify_workers
-from django_durable.database.statements import in_utc
+from django_durable.database.statements import Rows, Statement, in_utc
 from django_durable.exceptions import InvalidOption
 from django_durable.maintenance.retention import BATCH, BUCKETS
 
@@ -57,40 +56,38 @@ def correct_future_times(using: str) -> Iterator[int]:
     Work in batches, and yield the number of corrected timestamps after each.
     """
     total = 0
-    for count in chain([_correct_leases(using)], _correct_starts(using), _correct_schedules(using)):
+    last_bucket = ""
+    last_schedule = ""
+    has_more = True
+    while has_more:
+        queries: list[Statement] = [
+            ("update_future_leases", {}),
+            ("update_future_starts", {"after": last_bucket, "buckets": BUCKETS, "batch": BATCH}),
+            ("select_schedule_times", {"after": last_schedule, "batch": BATCH}),
+        ]
+        leases, starts, schedules = statements.send(queries, using)
+        [(corrected_starts, bucket_count, bucket)] = starts.rows
+        corrected_schedules = _correct_schedules(schedules.rows, using)
+        count = leases.rowcount + corrected_starts + corrected_schedules
         if count:
             notify_workers(using)
         total += count
         yield count
+
+        if bucket_count and corrected_starts < BATCH:  # After a full batch, the same buckets may have more.
+            last_bucket = bucket
+        if schedules.rows:
+            last_schedule = schedules.rows[-1][0]
+        has_more = corrected_starts == BATCH or bucket_count == BUCKETS or len(schedules.rows) == BATCH
     if total:
         logger.warning(CORRECTED, total, using, extra={"event": "clock_set_back", "database": using})
 
 
-def _correct_leases(using: str) -> int:
-    return statements.change("update_future_leases", {}, using)
-
-
-def _correct_starts(using: str) -> Iterator[int]:
-    after = ""
-    while True:
-        params = {"after": after, "buckets": BUCKETS, "batch": BATCH}
-        [(count, buckets, last)] = statements.fetch("update_future_starts", params, using)
-        yield count
-        if count == BATCH:
-            continue
-        if buckets < BUCKETS:
-            return
-        after = last
-
-
-def _correct_schedules(using: str) -> Iterator[int]:
-    after = ""
-    while True:
-        rows = statements.fetch("select_schedule_times", {"after": after, "batch": BATCH}, using)
-        schedules = [ScheduleTimes(*map(in_utc, row)) for row in rows]
-        ahead = {each.name: each.next_at for each in schedules if each.is_ahead()}
-        params = {"names": list(ahead), "next": list(ahead.values()), "tolerance": SMALL_CORRECTION}
-        yield statements.change("update_future_schedules", params, using) if ahead else 0
-        if len(schedules) < BATCH:
-            return
-        after = schedules[-1].name
+def _correct_schedules(rows: Rows, using: str) -> int:
+    """Restart the schedules in `rows` that are due too far in the future, and return their number."""
+    schedules = [ScheduleTimes(*map(in_utc, row)) for row in rows]
+    ahead = {each.name: each.next_at for each in schedules if each.is_ahead()}
+    if not ahead:
+        return 0
+    params = {"names": list(ahead), "next": list(ahead.values()), "tolerance": SMALL_CORRECTION}
+    return statements.change("update_future_schedules", params, using)

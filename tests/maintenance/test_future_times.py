@@ -139,6 +139,20 @@ def test_all_future_start_times_stored_for_rate_limits_are_corrected(execute):
     assert correct() == 1800
 
 
+def test_all_schedules_are_corrected_if_they_take_several_batches(tick, monkeypatch):
+    monkeypatch.setattr("django_durable.maintenance.future_times.BATCH", 2)
+    for number in range(5):
+        schedules.set(f"tick-{number}", tick, every=60)
+    Schedule.objects.update(next_at=datetime.now(UTC) + YEAR)
+    assert correct() == 5
+
+
+def test_checking_a_small_database_for_future_times_takes_one_query(tick, django_assert_num_queries):
+    schedules.set("tick", tick, every=60)
+    with django_assert_num_queries(1):
+        assert correct() == 0
+
+
 def test_a_lease_far_in_the_future_is_cut_to_one_lease_period(set_clock_back):
     ExecutorFactory.create()
     set_clock_back(YEAR)

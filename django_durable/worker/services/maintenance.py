@@ -240,8 +240,8 @@ class CorrectFutureTimes(Service):
             raise
         if corrected is None:
             self._end_pass()
-            # A small database takes three batches. A larger one is checked less often, at the same cost.
-            return vary(self.interval * self._idle_batches)
+            # A database that takes many batches is checked less often, which limits the cost.
+            return vary(self.interval * max(self._idle_batches, HEARTBEATS_PER_LEASE))
         if corrected:
             self.on_work()
         else:

@@ -72,9 +72,8 @@ BLOCKED = (
     "%s:%d, %s. Move the blocking call into a step that is a plain def, or wrap it in sync_to_async()."
 )
 
-UNSERVED_INTERVAL = 60.0  # seconds
+FLEET_INTERVAL = 60.0  # seconds between checks for unserved queues and incompatible workers
 BLOCKED_STEPS_INTERVAL = 5.0  # seconds
-OLD_WORKERS_INTERVAL = 30.0  # seconds
 
 MIN_STUCK_AFTER = 5.0  # seconds; a tick is stuck once it takes longer than both this and a lease
 STUCK = "The %s thread has waited %.0f s for the database; closing its connection"
@@ -199,7 +198,7 @@ class ReportUnservedQueues(Service):
         for name in sorted(waiting - self._reported):
             logger.warning(UNSERVED, name, extra={"event": "unserved_queue", "queue": name})
         self._reported = waiting
-        return vary(UNSERVED_INTERVAL)
+        return vary(FLEET_INTERVAL)
 
     def _filter_by_work(self, queues: list[str]) -> set[str]:
         params = {"queues": queues, "version": None, "newest": True, "skipped": None}
@@ -281,7 +280,7 @@ class ReportOldWorkers(Service):
             if worker.id not in self._reported:
                 formats.warn_incompatible(str(worker), worker.format)
         self._reported = {worker.id for worker in workers}
-        return OLD_WORKERS_INTERVAL
+        return FLEET_INTERVAL
 
 
 class Watchdog:
