@@ -81,6 +81,12 @@ class Message:
     def priority(self) -> int:
         return int(self.envelope["properties"].get("priority") or 0)
 
+    @property
+    def time_limits(self) -> list[float | None] | None:
+        """The [hard, soft] time limits that the task was sent with, or None if it has neither."""
+        encoded = self.envelope["headers"].get("timelimit") or ()
+        return list(self.headers["timelimit"]) if any(encoded) else None  # Decoding the headers is slow.
+
     def get_time(self, header: str) -> datetime | None:
         """Return the "eta" or "expires" header as an aware datetime, or None if it isn't set."""
         given = self.get_header(header)

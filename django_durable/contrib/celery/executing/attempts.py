@@ -196,7 +196,7 @@ def handle_error(error: BaseException, message: Message, idempotency_key: str) -
     with executing(create_attempt(message, idempotency_key)) as attempt:
         if (loss := translate_loss(error)) is not None:
             # A task without a time limit is repeated if its process dies, just as if its worker had died.
-            has_limit = any(limits.get_time_limits(attempt.task, message.headers.get("timelimit")))
+            has_limit = any(limits.get_time_limits(attempt.task, message.time_limits))
             if ending := redelivery.choose_next_attempt(attempt, loss, by_default=not has_limit):
                 return ending
         outcomes.note_unreported(attempt)  # The failure is reported to Celery later.

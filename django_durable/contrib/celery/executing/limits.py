@@ -4,28 +4,43 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
+from functools import lru_cache
 from typing import Any
 
 from celery.utils.time import rate
 
-from django_durable import control
+from django_durable import control, integration
 from django_durable.contrib.celery.project import get_app
 from django_durable.models import Limit
 
 KEY_PREFIX = "celery:"
 
+TimeLimits = tuple[float | None, float | None]  # hard and soft
 
-def get_time_limits(
-    task: Any, given: Sequence[float | None] | None = None
-) -> tuple[float | None, float | None]:
+
+def get_time_limits(task: Any, given: Sequence[float | None] | None = None) -> TimeLimits:
     """Return a task's (hard, soft) time limits in seconds, with None for a limit that doesn't apply.
 
     `given` holds the limits passed to `apply_async()`, which override the task's and the app's.
     """
-    (hard, soft), conf = given or (None, None), (get_app() if task is None else task.app).conf
-    hard = hard or getattr(task, "time_limit", None) or conf.task_time_limit or None
-    soft = soft or getattr(task, "soft_time_limit", None) or conf.task_soft_time_limit or None
+    hard, soft = given or (None, None)
+    default_hard, default_soft = _get_default_limits(get_app() if task is None else task.app)
+    hard = hard or getattr(task, "time_limit", None) or default_hard or None
+    soft = soft or getattr(task, "soft_time_limit", None) or default_soft or None
     return hard, soft if soft and soft < (hard or math.inf) else None
+
+
+def _get_default_limits(app: Any) -> TimeLimits:
+    worker = integration.process_pool.prefork
+    if worker is None:  # A test may change the settings between two tasks.
+        return app.conf.task_time_limit, app.conf.task_soft_time_limit
+    return _get_worker_limits(app, worker)
+
+
+@lru_cache(maxsize=1)
+def _get_worker_limits(app: Any, worker: integration.Prefork) -> TimeLimits:
+    """Read the default time limits once for each prefork worker, as Celery does. Its settings are slow."""
+    return app.conf.task_time_limit, app.conf.task_soft_time_limit
 
 
 def get_limit_key(task: Any) -> str | None:

@@ -194,7 +194,7 @@ def _get_step(task: Any, message: Message) -> Step[..., AttemptRecord]:
 
     With a time limit, the step needs a separate process, which can be interrupted.
     """
-    hard, soft = limits.get_time_limits(task, message.headers.get("timelimit"))
+    hard, soft = limits.get_time_limits(task, message.time_limits)
     return _configure_step(pool.get_isolation(bool(hard or soft)), hard, soft, limits.get_limit_key(task))
 
 
