@@ -255,12 +255,16 @@ class DurableBackend(BaseBackend):
     def _build_options(
         self, task: AnyTask, args: list[Any], kwargs: dict[str, Any], ids: list[str]
     ) -> Options:
-        options = _create_shared_options(
-            queue=task.queue_name,
-            priority=int(task.priority),
-            timeout=self._get_run_timeout(task),
-            **{name: self.option(task, name) for name in PLAIN_OPTIONS},
-        )
+        try:
+            options = _create_shared_options(
+                queue=task.queue_name,
+                priority=int(task.priority),
+                timeout=self._get_run_timeout(task),
+                **{name: self.option(task, name) for name in PLAIN_OPTIONS},
+            )
+        except TypeError:  # The cache rejects an unhashable value without naming its option.
+            self._check_defaults()
+            raise
         per_call = {
             "id": self._generate_id(),
             "run_at": None if task.run_after is None else aware(task.run_after),

@@ -11,6 +11,7 @@ from uuid import UUID
 import pytest
 
 from django_durable import sleep, workflow
+from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 
@@ -142,6 +143,13 @@ def test_the_system_check_reports_an_unknown_backend_option_with_a_hint(settings
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
     [problem] = contract.task_backends["default"].check()
     assert (problem.id, problem.hint[: len(hint)]) == ("durable.E021", hint)
+
+
+@pytest.mark.parametrize("value", [0, [3]])
+def test_enqueue_names_the_backend_option_that_has_an_invalid_value(jobs, settings, value):
+    settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": {"max_attempts": value}}}
+    with pytest.raises(InvalidOption, match="max_attempts"):
+        jobs.add.enqueue(1)
 
 
 def test_setting_id_function_to_random_uuid_gives_tasks_uuid4_ids(jobs, settings):
