@@ -125,7 +125,7 @@ class ObjectWriter:
             raise Unwritable("it is too large or too deeply nested")
         if kind is list or kind is tuple:
             if len(value) > 1 and looks_like_header(value[0]):
-                value = self._mask(value[0], value)
+                value = self._mask(value[0], tuple(value))
             return {kind.__name__: self._write_all(value, depth)}
         if kind is dict:
             return {"dict": self._write_pairs(value.items(), depth)}

@@ -110,3 +110,15 @@ def test_a_stored_error_omits_the_credentials_of_a_client_object_attached_to_it(
     error = ValueError("refused")
     error.client = Client(name, {"session": "hunter2"} if name == "_cookies" else "hunter2")
     assert "hunter2" not in json.dumps(json.loads(encode_error(error))["whole"])
+
+
+@pytest.mark.parametrize("pair", [tuple, list])
+def test_a_stored_error_masks_the_value_of_an_authorization_header(pair):
+    error = ValueError("refused")
+    error.headers = [pair(["Authorization", "Bearer hunter2"]), pair(["Accept", "*/*"])]
+    assert recorded(error).headers == [pair(["Authorization", "********"]), pair(["Accept", "*/*"])]
+
+
+def test_a_stored_error_keeps_the_validation_messages_of_a_password_field():
+    messages = {"password": ["This field is required.", "It is too short."]}
+    assert recorded(ValueError(messages)).args == (messages,)
