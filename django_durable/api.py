@@ -25,7 +25,12 @@ from django_durable.exceptions.messages import quoted
 from django_durable.registry import workflows
 from django_durable.workflows.replay.numbering import calls_under
 from django_durable.workflows.replay.records import Operation, at_once, converted
-from django_durable.workflows.runtime.context import current, enclosing_workflow, step_context, workflow_id
+from django_durable.workflows.runtime.context import (
+    current_workflow,
+    enclosing_workflow,
+    step_context,
+    workflow_id,
+)
 from django_durable.workflows.runtime.driver import perform, twin
 
 if TYPE_CHECKING:
@@ -74,7 +79,7 @@ def _record(name: str, generate: Callable[[], str | float], parse: Callable[[Any
     """Generate a value, such as a random number, and record it so that a replay gets the same one."""
 
     def begin() -> Operation:
-        context = current()
+        context = current_workflow()
         if context is None:
             return at_once(generate)
         from django_durable.workflows.calls.base import observe
@@ -309,7 +314,7 @@ def keyed(key: str) -> Iterator[None]:
     Use this when timing decides which asyncio task makes a call. Calls that share a key are matched by their
     order. Inside a step or outside a workflow, this does nothing.
     """
-    context, checked = current(), check_identifier("key", key)
+    context, checked = current_workflow(), check_identifier("key", key)
     with nullcontext() if context is None else calls_under(context.numbering, checked):
         yield
 

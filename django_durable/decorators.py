@@ -45,7 +45,7 @@ from django_durable.registry import (
     steps,
     workflows,
 )
-from django_durable.workflows.runtime.context import current
+from django_durable.workflows.runtime.context import current_workflow
 from django_durable.workflows.runtime.driver import call_hooks, perform, twin
 
 if TYPE_CHECKING:
@@ -379,7 +379,7 @@ class Step(Generic[P, R]):
         return Step(dataclasses.replace(self.declaration, **changes))
 
     def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        context = current()
+        context = current_workflow()
         result: R
         if context is None:
             from django_durable.workflows.steps.attempts import call_unrecorded

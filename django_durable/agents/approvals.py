@@ -21,7 +21,7 @@ from django_durable.models.history import APPROVAL_EVENT
 from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.replay.numbering import Numbering
 from django_durable.workflows.replay.records import replayed
-from django_durable.workflows.runtime.context import WorkflowContext, current
+from django_durable.workflows.runtime.context import WorkflowContext, current_workflow
 from django_durable.workflows.runtime.threads import in_thread
 
 SUFFIX_FORMAT = 3  # Workers with an earlier format listen on the provider's id, without the suffix.
@@ -73,7 +73,7 @@ class Approvals(HandleDeferredToolCalls[Any]):
         self._answer_timeout = timeout
 
     async def _ask(self, ctx: RunContext[Any], requests: DeferredToolRequests) -> DeferredToolResults | None:
-        workflow = current()
+        workflow = current_workflow()
         if workflow is None or not requests.approvals:
             return None
         state = _requests.setdefault(workflow.numbering, Requests())

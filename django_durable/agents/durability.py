@@ -42,7 +42,7 @@ from django_durable.exceptions import (
     UnknownPatch,
     WorkerStopping,
 )
-from django_durable.workflows.runtime.context import current, enclosing_workflow
+from django_durable.workflows.runtime.context import current_workflow, enclosing_workflow
 
 
 class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
@@ -102,14 +102,14 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
 
         Any step counts: one that wraps an agent's operation, or a `@step` function that calls the agent.
         """
-        return current() is None and enclosing_workflow() is not None
+        return current_workflow() is None and enclosing_workflow() is not None
 
     def get_durable_operation_backend(self) -> StepBackend:
         return StepBackend(agent_name=self.name, default_model_id=self.default_model_id, config=self._config)
 
     async def wrap_run(self, ctx: RunContext[AgentDepsT], *, handler: Any) -> Any:
         """Run the agent. In a workflow, also save its token usage when it stops."""
-        if self.agent is None or (workflow := current()) is None:
+        if self.agent is None or (workflow := current_workflow()) is None:
             return await super().wrap_run(ctx, handler=handler)
         track_usage(workflow, ctx.usage)
         try:
@@ -154,7 +154,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
 
         The time is recorded as a step, so that a replay doesn't restart the agent's timeout.
         """
-        if current() is None:
+        if current_workflow() is None:
             return None
         return await run_as_step(f"{self.name}.run_start_time", _now, run_id=run_id)  # type: ignore[no-any-return]
 
@@ -167,7 +167,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return True  # record_tool_usage() stores them in the tool's result.
 
     async def _replay_stable_token(self, ctx: RunContext[AgentDepsT]) -> str | None:
-        if current() is None:
+        if current_workflow() is None:
             return None
         return await run_as_step(f"{self.name}.workspace_token", _generate_token)  # type: ignore[no-any-return]
 

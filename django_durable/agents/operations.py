@@ -34,7 +34,7 @@ from django_durable.agents.usage import record_tool_usage
 from django_durable.core.validators import MAX_BYTES
 from django_durable.exceptions import StepRetriesExhausted
 from django_durable.workflows.replay.numbering import Numbering
-from django_durable.workflows.runtime.context import current
+from django_durable.workflows.runtime.context import current_workflow
 
 PERMANENT_STATUSES = frozenset({400, 401, 402, 403, 404, 413, 422})  # Retrying these does not help.
 LONGEST_DELAY = 600.0  # the maximum seconds between attempts, even if a provider asks for more
@@ -70,7 +70,7 @@ def new_run_id(agent: str) -> str | None:
 
     Each asyncio task numbers its agent runs separately, so concurrent ones get the same ids in a replay.
     """
-    workflow = current()
+    workflow = current_workflow()
     if workflow is None:
         return None
     scope = f"{workflow.numbering.branch.name}{agent}"
@@ -81,7 +81,7 @@ def new_run_id(agent: str) -> str | None:
 
 def key_calls(operation: str, run_id: str | None = None) -> AbstractContextManager[None]:
     """Return a `keyed()` block that lets a replay find this operation's steps from any asyncio task."""
-    workflow, run = current(), get_current_run_context()
+    workflow, run = current_workflow(), get_current_run_context()
     run_id = run_id or (run.run_id if run else None) or ""
     if workflow is not None:  # A fork has a different id, but must find the same records.
         run_id = run_id.removeprefix(f"{workflow.run.id}:")

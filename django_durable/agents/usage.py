@@ -23,7 +23,7 @@ from django_durable.core.validators import is_number
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.workflows.replay.numbering import Numbering
-from django_durable.workflows.runtime.context import WorkflowContext, current, step_context
+from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, step_context
 from django_durable.workflows.runtime.threads import in_thread
 
 PAUSE = 10.0  # seconds between writes while an agent is running
@@ -81,7 +81,7 @@ async def save_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
     Do nothing if the last save was less than PAUSE seconds ago. Pass `has_ended=True` to save regardless,
     when the agent finishes or is suspended.
     """
-    workflow = current()
+    workflow = current_workflow()
     if workflow is None or workflow.is_dry_run:
         return
     used = track_usage(workflow, usage)

@@ -47,7 +47,7 @@ from django_durable.tasks.results import create_result, update_result
 from django_durable.workflows.calls.children import enqueue_from_body, enqueue_unrecorded, inherit_rows
 from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
 from django_durable.workflows.replay.records import Operation, at_once, converted
-from django_durable.workflows.runtime.context import current
+from django_durable.workflows.runtime.context import current_workflow
 
 ISOLATION_FORMAT = 3  # Older workers would run an isolated task without its limits.
 TYPES_FORMAT = 4  # Older workers would fail a task whose arguments aren't JSON.
@@ -79,7 +79,7 @@ def begin_enqueue(
     hashes: list[str],
 ) -> Operation:
     """Return an `Operation` that enqueues the task and produces its TaskResult."""
-    context = current()
+    context = current_workflow()
     # Only a workflow function records the enqueue as a step, so that a replay doesn't repeat it.
     if context is None or find_task(context.run.name) is not None:
         return at_once(lambda: enqueue_directly(backend, task, call, options, ids, hashes))

@@ -43,7 +43,7 @@ from django_durable.worker.services.timing import REREAD_INTERVAL
 from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runner import DELAY_AFTER_CRASH, Execution, Runner
-from django_durable.workflows.runtime.context import current
+from django_durable.workflows.runtime.context import current_workflow
 
 THREADS = 32
 CLOCK_MARGIN = 0.01  # seconds to wait after a deadline, so that it has passed on the database's clock too
@@ -57,7 +57,7 @@ def start(name: str, options: Options, call: Call) -> Handle:
     Raise InvalidOption if that would bypass a delay, a limit or the pause of a queue. A run of a paused
     workflow stays queued.
     """
-    if current() is not None:
+    if current_workflow() is not None:
         raise InsideWorkflow(f"{name}.start()")
     if options.delay is not None or options.run_at is not None:
         raise InvalidOption(

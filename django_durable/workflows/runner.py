@@ -180,7 +180,7 @@ class Runner:
         self._await_on_loop = await_on_loop
         self._histories = HistoryCache(using)
         self._executions: WeakValueDictionary[str, Execution] = WeakValueDictionary()  # the last of each run
-        self._endings: dict[str, Future[None]] = {}
+        self._end_futures: dict[str, Future[None]] = {}
 
     def run(self, run: Run) -> Outcome:
         """Execute a claimed run on this runner's database, and return its outcome."""
@@ -341,7 +341,7 @@ class Runner:
         context.stopping = self.stopping
         context.in_worker = self.in_worker
         context.get_paused_names = lambda: self.paused_names
-        context.endings = self._endings if execution.has_spare_slot else None
+        context.end_futures = self._end_futures if execution.has_spare_slot else None
         execution.context = context
         execution.last_context = context
         return context
@@ -385,7 +385,7 @@ class Runner:
             written = Future()
             written.set_running_or_notify_cancel()  # Now a waiter that is cancelled can't cancel the future.
             self.writer.end(ending, written.set_result)
-        ended = self._endings.pop(execution.run.id, None)
+        ended = self._end_futures.pop(execution.run.id, None)
         if ended is not None:
             ended.set_result(None)
         return written

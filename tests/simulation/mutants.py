@@ -23,7 +23,7 @@ from django_durable.workflows.calls import events
 from django_durable.workflows.calls.base import build_unrecorded_change
 from django_durable.workflows.calls.events import set_from_step
 from django_durable.workflows.runner import Runner
-from django_durable.workflows.runtime.context import current
+from django_durable.workflows.runtime.context import current_workflow
 from django_durable.workflows.steps import batches, call, limits
 from django_durable.workflows.steps.attempts import StepCall
 from tests.meta.tree import PACKAGE, ROOT
@@ -74,7 +74,7 @@ def both(first: Break, second: Break) -> Break:
 
 
 def fenced_only_in_steps(key, value):
-    if (context := current()) is None:
+    if (context := current_workflow()) is None:
         return set_from_step(key, value)
     params = build_unrecorded_change(
         context, "insert_event", events._build_params(context, key, value)

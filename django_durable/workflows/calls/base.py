@@ -30,7 +30,7 @@ from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import Operation, Raised, at_once, converted, raised, replayed
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
-    current,
+    current_workflow,
     enclosing_workflow,
     running_workflow,
     step_number,
@@ -54,7 +54,7 @@ def find(ids: Sequence[str]) -> dict[str, str]:
     If only the current database can be used, skip the search and return an empty dict. That is the case in a
     project with one database, and inside a workflow function.
     """
-    if not routing.has_several() or routing.pinned() or current() is not None:
+    if not routing.has_several() or routing.pinned() or current_workflow() is not None:
         return {}
     return routing.find_rows(WorkflowStatus, filter(statements.is_storable, ids), routing.visible())
 
@@ -192,7 +192,7 @@ def build_unrecorded_change(context: WorkflowContext, statement: str, params: Ma
     """
     change = build_change(context, step_number() or context.numbering.last, None, statement, params)
     # No record depends on the progress that a body reports.
-    return change._replace(evidence=Evidence.SERVER if current() is None else Evidence.NONE)
+    return change._replace(evidence=Evidence.SERVER if current_workflow() is None else Evidence.NONE)
 
 
 def build_poll(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
@@ -263,7 +263,7 @@ def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
     `transact()` for `own_row_first`.
     """
     context = enclosing_workflow()
-    if context is None or current() is not None:
+    if context is None or current_workflow() is not None:
         return act()
     return transact(context, act, own_row_first=own_row_first)
 
@@ -284,7 +284,7 @@ def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = l
 
 
 def _begin(verb: str, act: Callable[[], Any]) -> Operation:
-    context = current()
+    context = current_workflow()
     if context is None:
         return at_once(lambda: guarded(act))
     name = build_record_name(verb)
@@ -314,7 +314,7 @@ def cancel(runs: Sequence[RunAddress], *, reason: str, cascade: bool) -> Any:
 
     If the calling run is among them, cancel the others first, and then raise Cancel to end it.
     """
-    context = current()
+    context = current_workflow()
     ids = [run.id for run in runs]
     own = None if context is None else context.run.id
     if not cascade and set(ids) == {own}:

@@ -36,7 +36,12 @@ from django_durable.workflows.calls.enqueues import (
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.calls.results import await_result
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised, at_once, converted
-from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current_workflow,
+    enclosing_workflow,
+    required,
+)
 from django_durable.workflows.runtime.driver import is_plain_call, perform
 
 TRIES = 5
@@ -60,7 +65,7 @@ def call(name: str, options: Options, call: Call, *, is_async: bool, function: s
 
     `function` is the workflow's Python name, for error messages.
     """
-    if current() is None:
+    if current_workflow() is None:
         instead = f"use {function}.enqueue() to queue a run, or {function}.call() to call the plain function"
         raise OutsideWorkflow(f"{function}() starts a child and waits for it, so it", instead=instead)
     begin_call = partial(_begin_call, name, options, call)
@@ -68,7 +73,7 @@ def call(name: str, options: Options, call: Call, *, is_async: bool, function: s
 
 
 def _begin(name: str, options: Options, call: Call) -> DurableCall:
-    context = current()
+    context = current_workflow()
     if context is None:
         return at_once(lambda: _enqueue(name, options, call))
     start = converted(_start(context, name, options, call), partial(_add_child, context))
@@ -128,7 +133,7 @@ def enqueue_from_body(
 
 
 def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
-    context = current()
+    context = current_workflow()
     if context is None:
         ids = partial(enqueue_runs.enqueue_many, name, options, calls)
         using = routing.routed(options.queue)
@@ -228,7 +233,7 @@ def enqueue_debounced(debounce: Debounce, name: str, options: Options, call: Cal
         raise InvalidOption("debounce() sets delay and deduplication_id itself, so do not pass them")
     if options.takes_turns:
         raise InvalidOption('debounce() cannot be combined with ordered=True, "follow" or "replace"')
-    context = current()
+    context = current_workflow()
     if context is None:
         return at_once(lambda: guarded(lambda: _bounce(debounce, name, options, call), own_row_first=False))
 

@@ -24,7 +24,12 @@ from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised, at_once, replayed
-from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current_workflow,
+    enclosing_workflow,
+    required,
+)
 from django_durable.workflows.runtime.driver import is_on_loop
 
 PROGRESS = "progress"  # the key of the event
@@ -40,7 +45,7 @@ logger = logging.getLogger("django_durable.result")
 
 def set_event(key: str, value: Any) -> DurableCall:
     check_identifier("event key", key)
-    context = current()
+    context = current_workflow()
     if context is None:
         return at_once(lambda: set_from_step(key, value))
     params = _build_params(context, key, value)
@@ -78,7 +83,7 @@ def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> D
     check_identifier("run id", run.id)
     check_identifier("event key", key)
     seconds = check_timeout("get_event()", timeout)
-    context = current()
+    context = current_workflow()
     if context is None:
         return _get_outside(run, key, seconds or 0)
     context.check_no_transaction("get_event()")

@@ -29,7 +29,12 @@ from django_durable.workflows.calls.patience import Patience, get_poll_interval
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import Operation, Pause, Raised, converted, replayed
-from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current_workflow,
+    enclosing_workflow,
+    required,
+)
 from django_durable.workflows.runtime.guards import warn_once
 
 PLAIN_RUNS = (Handle, str, WorkflowStatus)
@@ -44,7 +49,7 @@ NEVER_RECEIVED = (
 
 def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation:
     """Wait for the results of all runs. Inside a workflow function, each result gets its own checkpoint."""
-    context = current()
+    context = current_workflow()
     ids = _ids("gather()", runs)
     results.check_not_own_run(enclosing_workflow(), ids, "gather()")
     if context is None:
@@ -63,7 +68,7 @@ def _ids(call: str, runs: Sequence[Any]) -> list[str]:
             hint = f"put a * before the {type(run).__name__}" if is_collection else f"{call} takes {HANDLES}"
             fault = f"must be a string or a handle, got {quoted(run)}: {hint}"
             raise exceptions.InvalidIdentifier("run id", fault)
-        if (context := current()) is not None and find_task(context.run.name) is not None:
+        if (context := current_workflow()) is not None and find_task(context.run.name) is not None:
             raise exceptions.InvalidOption(
                 f"A task can't wait for other tasks with {call}, because it would enqueue them again "
                 "when it continues. Enqueue them from a workflow."
@@ -134,7 +139,7 @@ def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta
     )
     if not (ids or topics) or len(set(ids)) < len(ids):
         raise exceptions.InvalidOption("wait_first() needs one or more runs or topics, and no run twice")
-    context = required("wait_first() with topics") if topics else current()
+    context = required("wait_first() with topics") if topics else current_workflow()
     if len(ids) == 1 and not topics and seconds is None:
         results.check_not_own_run(enclosing_workflow(), ids, "wait_first()")
     if context is None:

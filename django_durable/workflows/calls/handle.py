@@ -31,7 +31,7 @@ from django_durable.workflows.calls.sleep import check_timeout
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised
-from django_durable.workflows.runtime.context import check_outside_workflow, current
+from django_durable.workflows.runtime.context import check_outside_workflow, current_workflow
 from django_durable.workflows.runtime.driver import perform, twin
 
 if TYPE_CHECKING:
@@ -179,7 +179,7 @@ class Handle(Generic[R]):
         return perform("result()", lambda: self._outcome(timeout))
 
     def _outcome(self, timeout: float | timedelta | None) -> DurableCall:
-        if current() is not None:
+        if current_workflow() is not None:
             return results.result(self.id, timeout)
         return results.await_result_outside(self.id, lambda: self.using, check_timeout("result()", timeout))
 
@@ -275,7 +275,7 @@ class Handle(Generic[R]):
         return perform("status", self._observation, instead="astatus()")
 
     def _observation(self) -> Operation:
-        context = current()
+        context = current_workflow()
         if context is None:
             return records.at_once(self._status)
         return observe(context, STATUS, self._status)

@@ -27,7 +27,7 @@ from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_topics
 from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation
-from django_durable.workflows.runtime.context import WorkflowContext, current, required
+from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, required
 
 TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one read of the topics
 ENDED = (
@@ -52,7 +52,7 @@ def send(
         "serialization": tag,
         "idempotency_key": idempotency_key,
     }
-    context = current()
+    context = current_workflow()
     if context is None:
         return records.at_once(lambda: base.guarded(lambda: _deliver(runs, row), own_row_first=False))
 

@@ -17,7 +17,12 @@ from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import POLL_BACKOFF, wait_for
 from django_durable.workflows.replay.records import DurableCall, Operation, Pause, at_once
-from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current_workflow,
+    enclosing_workflow,
+    required,
+)
 from django_durable.workflows.runtime.driver import adrive, drive
 
 BATCH = 100
@@ -58,7 +63,7 @@ def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> 
         with context.joining() as join:
             check(join(base.build_unrecorded_change(context, "insert_stream_value", params)))
 
-    if current() is None:
+    if current_workflow() is None:
         return at_once(write_from_step)
     return context.on_loop_if_recorded(base.record_call(context, name, write))
 
@@ -80,7 +85,7 @@ async def aread_stream(run: RunAddress, key: str, position: int) -> AsyncIterato
 
 
 def _begin(run: RunAddress, key: str, position: int) -> StreamPage:
-    if current() is not None:
+    if current_workflow() is not None:
         raise InsideWorkflow("read_stream()")
     check_identifier("stream key", key)
     if type(position) is not int or not 0 <= position < 2**63:

@@ -231,7 +231,7 @@ class WorkflowContext:
     get_paused_names: Callable[[], tuple[str, ...]] | None = None
     await_on_loop: AwaitOnLoop | None = None  # runs the async steps of a sync body
     # Futures that the worker resolves when it has executed these runs, or None if it had no slot to spare.
-    endings: MutableMapping[str, Future[None]] | None = None
+    end_futures: MutableMapping[str, Future[None]] | None = None
 
     # The calls so far
     calls: int = 0  # how many step numbers were taken
@@ -493,17 +493,17 @@ class WorkflowContext:
         If it finishes in time, the parent gets its result without being suspended and replayed.
         """
         if (
-            self.endings is not None
+            self.end_futures is not None
             and self.pending_write is not None
             and type(self.pending_write.write) is Children
         ):
             ended: Future[None] = Future()
-            self.endings[child] = ended
+            self.end_futures[child] = ended
             try:
                 self.await_writes()
                 wait([ended], self.patience)
             finally:
-                self.endings.pop(child, None)
+                self.end_futures.pop(child, None)
 
     def await_commit(self, receipt: Receipt) -> None:
         """Wait for a write to commit. If it fails, raise its error here and in later durable calls."""
@@ -583,7 +583,7 @@ class running_workflow:
         _workflow.reset(self._token)
 
 
-def current() -> WorkflowContext | None:
+def current_workflow() -> WorkflowContext | None:
     """Return the run's context inside a workflow function, or None in a step or outside a run."""
     return None if step_here.get() is not None else _workflow.get()
 
@@ -594,7 +594,7 @@ def enclosing_workflow() -> WorkflowContext | None:
 
 
 def required(call: str) -> WorkflowContext:
-    context = current()
+    context = current_workflow()
     if context is None:
         step = step_here.get()
         instead = f"step {step.name!r} calls it: do that between two steps instead" if step else ""
@@ -606,7 +606,7 @@ def required(call: str) -> WorkflowContext:
 
 def check_outside_workflow(call: str) -> None:
     """Raise InsideWorkflow in a workflow function, for calls whose result could differ in a replay."""
-    if current() is not None:
+    if current_workflow() is not None:
         raise exceptions.InsideWorkflow(call)
 
 

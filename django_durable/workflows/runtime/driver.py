@@ -35,7 +35,7 @@ from django_durable.workflows.replay.records import (
     replayed,
 )
 from django_durable.workflows.runtime import hosting, tasks
-from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow
+from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, enclosing_workflow
 from django_durable.workflows.runtime.guards import expect_await, warn_if_thread_of_body
 from django_durable.workflows.runtime.tasks import AsyncCall
 from django_durable.workflows.runtime.threads import in_thread_to_completion, wait_for_commit
@@ -82,7 +82,7 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
 
 
 def _perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool, instead: str) -> Any:
-    context = current()
+    context = current_workflow()
     if context is None:
         warn_if_thread_of_body()
         if after_calls:

@@ -37,7 +37,7 @@ from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.runtime.context import (
     AwaitableCall,
     WorkflowContext,
-    current,
+    current_workflow,
     enclosing_workflow,
 )
 
@@ -144,7 +144,7 @@ def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None
 
 
 def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
-    if (context := current()) is not None:
+    if (context := current_workflow()) is not None:
         context.await_children()  # The query may look for a run that the body has just started.
         if isinstance(sql, str) and (query := QUERY.match(sql)):
             _warn_about_query(context, is_write=bool(query["write"]))

@@ -38,7 +38,12 @@ from django_durable.database.retry import remember_outage
 from django_durable.database.shortages import WaitGuard
 from django_durable.exceptions import DeadlinePassed, StepTimeout, Superseded
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
-from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, step_here
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current_workflow,
+    enclosing_workflow,
+    step_here,
+)
 from django_durable.workflows.runtime.threads import TrackedThreads, track_call
 
 P = ParamSpec("P")
@@ -305,6 +310,6 @@ class ClosingThreads(TrackedThreads):
                 release_thread()
 
         # Pass on the body's context, so that a durable call on that thread raises an error.
-        if current() is not None:
+        if current_workflow() is not None:
             return super().submit(copy_context().run, call_and_close)
         return super().submit(call_and_close)

@@ -32,7 +32,7 @@ from django_durable.workflows.replay.branches import (
 )
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
 from django_durable.workflows.runtime import guards
-from django_durable.workflows.runtime.context import WorkflowContext, current
+from django_durable.workflows.runtime.context import WorkflowContext, current_workflow
 from django_durable.workflows.runtime.threads import on_thread_uncancellable
 
 Work = Coroutine[Any, Any, Any] | Generator[Any, None, Any]
@@ -117,7 +117,7 @@ class CountingTaskFactory:
         if options.get("context") is None and tenants.is_installed():
             options["context"] = tenants.create_task_context()
         scope = scope_here.get()
-        run = current()
+        run = current_workflow()
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or run is None:
             return self._create_task(loop, work, **options)
