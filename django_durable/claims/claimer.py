@@ -62,7 +62,7 @@ class QueueHints:
     wakes_in: float | None = None  # seconds until the next run may wake, as of the last poll
     served: set[str] = field(default_factory=set)  # the groups that have had a turn in this round
     has_yielded: bool = False  # whether the last claim got nothing because other workers had locked limits
-    has_met_peers: bool = False  # whether the last claim lost runs or limits to other workers
+    was_contended: bool = False  # whether the last claim lost runs or limits to other workers
     last_size: int = 0  # the number of runs that the last claim took
     contended_until: float = 0.0
     skip_peer_wait_until: float = 0.0
@@ -90,7 +90,7 @@ class QueueHints:
 class ClaimRequest:
     """The arguments of one call to `Claimer.claim()`, such as how many runs to claim."""
 
-    slots: int  # how many runs to claim, including prefetched ones
+    slots: int  # how many runs to claim, including those claimed ahead
     is_ahead: bool = False
     batch: Sequence[Statement] = ()
     count_slots: Callable[[], int] | None = None
@@ -208,7 +208,7 @@ class Claimer:
         if hints.needs_plan:
             return hints.limits.is_only_fair and hints.has_woken is False
         may_need_plan = self.cursors.is_used_for(queue) and self.cursors.get_simple(queue) is None
-        # A prefetched run may be released again. A woken run would then lose its place under its key's limit.
+        # A run claimed ahead may be released. A woken run would then lose its place under its key's limit.
         return not (hints.limits.any_keys and (hints.has_woken or may_need_plan))
 
     def claim(
@@ -216,24 +216,24 @@ class Claimer:
         queue: str,
         slots: int,
         *,
-        ahead: int = 0,
+        runs_ahead: int = 0,
         batch: Sequence[Statement] = (),
         count_slots: Callable[[], int] | None = None,
     ) -> ClaimResult:
         """Claim runs from a queue, commit, and return a `ClaimResult`.
 
         * `slots`: the maximum number of runs to claim for starting now.
-        * `ahead`: how many more runs to prefetch (see `can_claim_ahead()`).
+        * `runs_ahead`: how many more runs to claim ahead (see `can_claim_ahead()`).
         * `batch`: SQL statements to execute first, in the same transaction (see `can_share()`).
         * `count_slots`: returns the current number of free slots, which may grow while `batch` executes.
 
         Raise RuntimeError if this is called inside atomic().
         """
         hints = self.hints[queue]
-        request = ClaimRequest(slots + ahead, ahead > 0, batch, count_slots)
+        request = ClaimRequest(slots + runs_ahead, runs_ahead > 0, batch, count_slots)
         with instrument("claim", queue=queue, slots=request.slots) as facts:
             try:
-                if batch or ahead:
+                if batch or runs_ahead:
                     result = self._claim(queue, request)
                 else:
                     queues = [queue] if self.cursors.is_used_for(queue) else []
@@ -243,7 +243,7 @@ class Claimer:
                 raise
             hints.last_size = len(result.runs)
             facts["claimed"] = hints.last_size
-            facts["peer_at_work"] = result.peer_at_work
+            facts["peer_at_work"] = result.found_limit_locked
         self._warn_of_long_locks(queue, result)
         return result
 
@@ -269,7 +269,7 @@ class Claimer:
         claim = self._runs.claim(queue, self.identity.new_claim(), batch)
         reader, arrivals = self._choose_reader(claim, with_batch=bool(batch) and not hints.needs_plan)
         result = self._take(reader, request)
-        if result.met_peers:
+        if result.was_contended:
             hints.contended_until = time.monotonic() + CONTENTION_PERIOD
         if request.tries_again(result):
             # The claim committed without getting its runs. The second attempt keeps its transaction open.
@@ -335,10 +335,10 @@ class Claimer:
                 self._announce(result)
         return result
 
-    def _add_woken(self, claim: Claim, slots: int, *, ahead: bool = False) -> None:
+    def _add_woken(self, claim: Claim, slots: int, *, is_ahead: bool = False) -> None:
         oldest = self.numbers.oldest.get(queue_bucket(claim.queue))
         claim.add_woken(
-            slots, ahead=ahead, lookback=self.wake_cursors.get_lookback(claim.queue), oldest=oldest
+            slots, is_ahead=is_ahead, lookback=self.wake_cursors.get_lookback(claim.queue), oldest=oldest
         )
 
     def _take_first(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
@@ -346,7 +346,7 @@ class Claimer:
         claim = reader.claim
         hints = self.hints[claim.queue]
         if hints.has_woken is not False:
-            self._add_woken(claim, request.slots, ahead=request.is_ahead)
+            self._add_woken(claim, request.slots, is_ahead=request.is_ahead)
         queued = reader.take_first(request.slots)
         claim.send()
         woken = claim.fetch_woken()
@@ -397,7 +397,7 @@ class Claimer:
             # The queue is either locked or deleted. The next claim reads it again to find out which.
             hints.limits = None
             return ClaimResult(
-                [], peer_at_work=expected.has_fleet_budget, met_peers=expected.has_fleet_budget
+                [], found_limit_locked=expected.has_fleet_budget, was_contended=expected.has_fleet_budget
             )
         limits = QueueLimits(*found[0])
         hints.limits = limits
@@ -424,15 +424,15 @@ class Claimer:
             counts=counts,
             rivals=rivals if limits.has_other_queues else None,
         )
-        commits = not (hints.has_met_peers or connections[self.using].in_atomic_block)
+        commits = not (hints.was_contended or connections[self.using].in_atomic_block)
         planned = LimitedClaim(reader, counter, yields=not hints.has_yielded, served=hints.served)
         result = planned.take(commits=commits)
         rivals.record_claimed(result.runs)
         result.leaves_capacity = rivals.were_favored
         if limits.fair:
             hints.record_served(get_group(run.partition_key, run.limit_key) for run in result.runs)
-        hints.has_yielded = result.peer_at_work and not result.runs
-        hints.has_met_peers = result.met_peers
+        hints.has_yielded = result.found_limit_locked and not result.runs
+        hints.was_contended = result.was_contended
         if counter.usage.keys or result.runs:  # An empty queue says nothing about its keys.
             hints.has_limited_keys = bool(counter.usage.keys)
         return result
@@ -467,7 +467,7 @@ class Claimer:
         """
         hints = self.hints[queue]
         now = time.monotonic()
-        is_queue_locked = result.peer_at_work and result.planner is None
+        is_queue_locked = result.found_limit_locked and result.planner is None
         locked = [None] if is_queue_locked else result.keys_locked_by_peers
         hints.locked_since = {key: hints.locked_since.get(key, now) for key in locked}
         for key in [key for key, since in hints.locked_since.items() if now - since > LONG_LOCK]:

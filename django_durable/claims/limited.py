@@ -27,8 +27,8 @@ class ClaimResult:
     runs: list[Run]
     planner: Planner | None = None
     has_more: bool = False  # The slots are full, or the remaining runs need another claim.
-    peer_at_work: bool = False  # Another transaction had locked the queue or a limit key.
-    met_peers: bool = False  # Another transaction had locked the queue, a limit key or a chosen run.
+    found_limit_locked: bool = False  # Another transaction had locked the queue or a limit key.
+    was_contended: bool = False  # Another transaction had locked the queue, a limit key or a chosen run.
     leaves_woken: bool = False  # A per-worker limit may be holding back a woken run.
     leaves_capacity: bool = False  # Capacity of a limit key was left to another queue.
     has_rates: bool = False  # A rate limit may be holding back a run.
@@ -81,8 +81,8 @@ class LimitedClaim:
             runs,
             self.planner,
             has_more=self.has_missed,
-            peer_at_work=bool(self.keys_locked_by_peers),
-            met_peers=bool(self.keys_locked_by_peers) or self.rows_elsewhere or self.has_missed,
+            found_limit_locked=bool(self.keys_locked_by_peers),
+            was_contended=bool(self.keys_locked_by_peers) or self.rows_elsewhere or self.has_missed,
             has_rates=self.counter.has_rates,
             keys_locked_by_peers=self.keys_locked_by_peers,
         )

@@ -97,13 +97,14 @@ class Claim:
     # Claims that need no plan
 
     def add_woken(
-        self, slots: int, *, ahead: bool = False, lookback: float | None = None, oldest: int = 0
+        self, slots: int, *, is_ahead: bool = False, lookback: float | None = None, oldest: int = 0
     ) -> None:
         """Buffer a statement that claims up to `slots` suspended runs whose waits are over."""
-        # take_first() and take_after() then fill only the slots that are left. `ahead` marks a prefetch.
+        # take_first() and take_after() then fill only the slots that are left.
+        # `is_ahead` is true if the worker claims ahead, so that the runs may have to wait for a slot.
         # `lookback` (in seconds) and `oldest` (the lowest claim_seq in use) let the scans skip dead rows.
         self._woken = self.add(
-            "update_claimed_woken", slots=slots, ahead=ahead, lookback=lookback, oldest=oldest
+            "update_claimed_woken", slots=slots, is_ahead=is_ahead, lookback=lookback, oldest=oldest
         )
 
     def fetch_woken(self) -> list[Run]:

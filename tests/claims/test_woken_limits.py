@@ -145,7 +145,7 @@ def test_the_runs_of_a_worker_are_counted_only_if_the_queue_has_a_limit_per_work
     with connection.cursor() as cursor:
         cursor.execute(
             "EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) " + sql.load("update_claimed_woken"),
-            {**params, "ahead": False, "alone": True, "lookback": None, "oldest": 0},
+            {**params, "is_ahead": False, "alone": True, "lookback": None, "oldest": 0},
         )
         plan = "\n".join(line for (line,) in cursor.fetchall())
     of_own = plan.partition("CTE own")[2].partition("CTE worker")[0]

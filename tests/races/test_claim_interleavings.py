@@ -168,7 +168,7 @@ def claim(world: QueueWorld, executor: int = 1) -> Account:
     claimer.identity = replace(world.identity, executor=UUID(int=executor))
     account = claim_once(claimer, world)
     for _ in range(MAX_CLAIMS - 1):
-        if account.ids or not account.claims.peer_at_work:
+        if account.ids or not account.claims.found_limit_locked:
             break
         account = claim_once(claimer, world)
     return account

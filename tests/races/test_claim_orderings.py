@@ -110,7 +110,7 @@ def test_a_claim_locks_one_key_of_a_pattern_limit_without_blocking_the_other_key
         Limit.objects.set("k:1", max_running=1)
     claims = claim("other")
     stage.finish()
-    assert (ids(claims), claims.peer_at_work, ids(stage.results["early"])) == (["w3"], True, ["w1"])
+    assert (ids(claims), claims.found_limit_locked, ids(stage.results["early"])) == (["w3"], True, ["w1"])
 
 
 def test_queue_usage_is_counted_only_after_the_queue_row_is_locked(stage):
@@ -131,7 +131,7 @@ def test_a_claim_on_a_locked_queue_takes_nothing_and_reports_contention(stage):
     with held(LOCK_QUEUE, HERE):
         for _ in "first", "again":
             claims = claimer.claim(HERE, 2)
-            assert claims.peer_at_work
+            assert claims.found_limit_locked
             assert ids(claims) == []
     assert ids(claimer.claim(HERE, 2)) == ["w1", "w2"]
 
@@ -142,7 +142,7 @@ def test_a_deleted_queue_is_not_mistaken_for_a_locked_one():
     claimer.claim(HERE, 1)
     Queue.objects.all().delete()
     claimer.claim(HERE, 1)
-    assert not claimer.claim(HERE, 1).peer_at_work
+    assert not claimer.claim(HERE, 1).found_limit_locked
 
 
 def test_a_queue_with_only_per_worker_limits_allows_claims_while_its_row_is_locked():
@@ -160,7 +160,7 @@ def test_a_claim_skips_runs_of_a_locked_limit_key_and_takes_the_others():
     with held(LOCK_LIMIT, "a"):
         claims = claim()
     assert ids(claims) == ["w2", "w4"]
-    assert claims.peer_at_work
+    assert claims.found_limit_locked
     assert ids(claim()) == ["w1", "w3"]
 
 

@@ -48,7 +48,7 @@ def test_a_claim_skips_a_limit_key_that_a_step_has_locked(sides):
     assert first.do(ask, "first") is None
     claims = claim()
     first.commit()
-    assert (ids(claims), claims.peer_at_work, ids(claim())) == ([], True, [])
+    assert (ids(claims), claims.found_limit_locked, ids(claim())) == ([], True, [])
 
 
 def test_unpausing_a_limit_key_wakes_a_run_that_was_suspended_concurrently(race, monkeypatch):

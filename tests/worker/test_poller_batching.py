@@ -12,13 +12,13 @@ from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
 from django_durable.signals import transition
 from django_durable.worker.pool.slots import MAX_WAIT_FOR_SLOT, STALLED
-from django_durable.worker.services.loop import ENOUGH, GATHER, WorkerLoop
+from django_durable.worker.services.loop import FREE_SLOT_DIVISOR, GATHER, WorkerLoop
 from tests.support.still_clock import StillClock
 from tests.support.worker_jobs import claim_ready, submit
 from tests.worker.test_poller import POLLING, Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
-SLOTS = 2 * ENOUGH
+SLOTS = 2 * FREE_SLOT_DIVISOR
 
 
 @pytest.fixture(autouse=True)
@@ -91,7 +91,7 @@ def ahead(full: Full, monkeypatch, clock) -> None:
     """Let runs end fast enough, twice in a row, for more to be claimed than there are slots."""
     monkeypatch.setattr("django_durable.worker.pool.slots.BATCH", 100.0)
     for _ in range(3):
-        full.end(ENOUGH)
+        full.end(FREE_SLOT_DIVISOR)
         clock.now += 0.15
         full.tick()
 
@@ -101,7 +101,7 @@ def test_the_worker_claims_more_runs_than_it_has_slots_when_runs_are_quick(full,
     assert len(full.taken) > SLOTS
 
 
-def test_runs_are_prefetched_from_a_fair_queue_until_it_gets_a_limit(monkeypatch, clock, settings):
+def test_runs_are_claimed_ahead_from_a_fair_queue_until_it_gets_a_limit(monkeypatch, clock, settings):
     settings.DURABLE = {"CURSORS": "never"}
     Queue.objects.set("default", fair=True)
     full = Full()
@@ -114,14 +114,14 @@ def test_runs_are_prefetched_from_a_fair_queue_until_it_gets_a_limit(monkeypatch
     while full.pool.unstarted:
         full.end(1)
     for _ in range(3):
-        full.end(ENOUGH)
+        full.end(FREE_SLOT_DIVISOR)
         full.tick()
         full.tick()
     assert len(full.taken) == SLOTS
 
 
 @pytest.mark.parametrize("sender", [WorkflowStatus, None])
-def test_a_transition_signal_receiver_does_not_keep_the_worker_from_prefetching(
+def test_a_transition_signal_receiver_does_not_keep_the_worker_from_claiming_ahead(
     full, monkeypatch, clock, sender
 ):
     def receiver(**_):
@@ -145,7 +145,7 @@ def given_back(full, monkeypatch, clock):
     return given_back
 
 
-def test_runs_that_were_prefetched_are_released_if_no_run_ends(full, given_back, clock):
+def test_runs_that_were_claimed_ahead_are_released_if_no_run_ends(full, given_back, clock):
     unstarted = full.pool.owned[SLOTS:]
     assert 0 < full.tick() < 2 * STALLED
     assert not given_back
@@ -168,7 +168,7 @@ def test_a_worker_keeps_a_newly_claimed_run_after_requeueing_runs_that_waited_to
     assert (given_back, full.pool.unstarted) == ([], 1)
 
 
-def test_prefetched_runs_return_to_the_queue_after_waiting_too_long_for_a_slot(
+def test_runs_claimed_ahead_return_to_the_queue_after_waiting_too_long_for_a_slot(
     full, given_back, clock, monkeypatch
 ):
     monkeypatch.setattr("django_durable.worker.pool.slots.STALLED", 30.0)
@@ -177,7 +177,7 @@ def test_prefetched_runs_return_to_the_queue_after_waiting_too_long_for_a_slot(
     assert given_back
 
 
-def test_another_queue_gets_its_turn_while_runs_are_prefetched(full, given_back):
+def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_back):
     Queue.objects.set("other")
     ready(1, "other")
     full.poller.served_queues.tick()

@@ -91,13 +91,13 @@ def test_a_burst_worker_finishes_a_queued_run_and_many_woken_runs_without_repeat
         (lambda: Queue.objects.set("default", concurrency=5), 0),
     ],
 )
-def test_woken_runs_are_prefetched_only_if_there_are_no_concurrency_limits(limit, taken):
+def test_woken_runs_are_claimed_ahead_only_if_there_are_no_concurrency_limits(limit, taken):
     due(sleeps, [[1]])
     claimer = Claimer(uuid4(), "default")
     claimer.queues_with_work(["default"])
     assert claimer.can_claim_ahead("default")
     limit()
-    assert len(claimer.claim("default", 0, ahead=5, batch=[("select_time", {})]).runs) == taken
+    assert len(claimer.claim("default", 0, runs_ahead=5, batch=[("select_time", {})]).runs) == taken
 
 
 def test_runs_continue_if_their_histories_cannot_be_read_together(monkeypatch, caplog):

@@ -223,7 +223,7 @@ def test_a_run_that_outlasts_the_shutdown_timeout_is_released():
     assert run.status == Status.ENQUEUED
 
 
-def test_prefetching_preserves_fair_order_and_requeues_unstarted_runs_at_shutdown(
+def test_claiming_ahead_preserves_fair_order_and_requeues_unstarted_runs_at_shutdown(
     monkeypatch,
 ):
     # However slow the machine is, the worker finds its runs quick, and releases none for being stalled.

@@ -11,7 +11,7 @@ WITH allowed AS MATERIALIZED (
     FROM durable_queue AS q
     WHERE q.name = %(queue)s AND q.paused_at IS NULL
         -- A run that is claimed ahead may be released, and would then lose its slot in a limit.
-        AND (NOT %(ahead)s OR ({{queue_without_limits}} AND NOT {{any_limits}}))
+        AND (NOT %(is_ahead)s OR ({{queue_without_limits}} AND NOT {{any_limits}}))
 ), own AS MATERIALIZED (
     SELECT coalesce(w.partition_key, '') AS partition, count(*) AS running
     FROM durable_workflow_status AS w

@@ -18,7 +18,7 @@ from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
 
 THROUGHPUT_SAMPLE = 0.1  # minimum seconds per sample, because runs end in batches
-ENOUGH = 100  # While the rate is unknown, a sample ends early after this many runs.
+EARLY_SAMPLE_RUNS = 100  # While the rate is unknown, a sample ends early after this many runs.
 
 SUSPECT_AFTER = 2  # crashes; a single one is more likely a deploy or a failed host
 ALONE_AFTER = 6
@@ -42,7 +42,9 @@ class Throughput:
         if ended > self._ended:
             self._ended = ended
             self.last_end = now
-        is_enough = not self.per_second and ended - self._sampled >= ENOUGH and now > self._sampled_at
+        is_enough = (
+            not self.per_second and ended - self._sampled >= EARLY_SAMPLE_RUNS and now > self._sampled_at
+        )
         if is_enough or now - self._sampled_at >= THROUGHPUT_SAMPLE:
             rate = (ended - self._sampled) / (now - self._sampled_at)
             self.per_second = min(self._last_rate, rate)

@@ -225,21 +225,21 @@ class Slots:
     def has_only_async_runs(self, queue: str) -> bool:
         return all(self._predict_kinds(queue))
 
-    def has_few_slots(self, enough: int) -> bool:
-        """Return whether the worker is nearly full, with fewer than one in every `enough` slots free."""
+    def has_few_slots(self, divisor: int) -> bool:
+        """Return whether the worker is nearly full, with fewer than one in every `divisor` slots free."""
         count = self.active.in_state
         # Consider only the kinds of slots that are in use, sync or async.
         kinds = []
         if count["async"] or count["async ended"]:
-            kinds.append(self.free_async_slots < self.async_slots // enough)
+            kinds.append(self.free_async_slots < self.async_slots // divisor)
         if count["sync"]:
-            kinds.append(self.free_slots < self.sync_slots // enough)
+            kinds.append(self.free_slots < self.sync_slots // divisor)
         return bool(kinds) and all(kinds)
 
-    def start(self, runs: list[Run], ahead: int = 0) -> None:
+    def start(self, runs: list[Run], max_waiting: int = 0) -> None:
         """Start executing newly claimed runs, and requeue those that the worker has no room for."""
-        # Up to `ahead` sync runs may wait for a slot.
-        free = {True: self.free_async_slots, False: max(self.free_slots, self._limit(ahead))}
+        # Up to `max_waiting` sync runs may wait for a slot.
+        free = {True: self.free_async_slots, False: max(self.free_slots, self._limit(max_waiting))}
         kinds = {name: is_async(name) for name in {run.name for run in runs}}
         for queue, kind in {(run.queue, kinds[run.name]) for run in runs}:
             self._kinds.setdefault(queue, {})[kind] = time.monotonic()

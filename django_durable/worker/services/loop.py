@@ -22,7 +22,7 @@ from django_durable.worker.services.poller import CommittedClaim, Poller
 from django_durable.worker.services.writer import OUTCOME_INTERVAL, ResultWriter
 
 GATHER = 0.005  # seconds to wait for more results, as a batch costs little more to write than one result
-ENOUGH = 5  # Stop gathering results once one slot in this many is free.
+FREE_SLOT_DIVISOR = 5  # Stop gathering results once one slot in this many is free.
 
 
 class WorkerLoop(Service):
@@ -34,7 +34,7 @@ class WorkerLoop(Service):
         self.writer = writer
         self.poller = poller
         self.slots = slots
-        self._ahead = ClaimAhead(slots)
+        self._claim_ahead = ClaimAhead(slots)
         self._last_batch_claim: BatchClaim | None = None
         self._is_gathering = False
         self._is_tick_requested = False  # by another thread, since the last tick began
@@ -49,7 +49,7 @@ class WorkerLoop(Service):
         # Let more results gather, but never twice in a row.
         if not self._is_gathering and self._may_gather:
             self._is_gathering = True
-            return OUTCOME_INTERVAL if self._ahead.keeps_slots_busy else GATHER
+            return OUTCOME_INTERVAL if self._claim_ahead.keeps_slots_busy else GATHER
         self._is_gathering = False
 
         # Write the results. If a queue is known to have work, the same transaction claims from it.
@@ -65,7 +65,7 @@ class WorkerLoop(Service):
 
         # Wait for the next poll, the next write, or the next check of the runs that were claimed ahead.
         until_write = self.writer.due_in
-        until_stall_check = self._ahead.release_stalled(time.monotonic())
+        until_stall_check = self._claim_ahead.release_stalled(time.monotonic())
         return min(until_poll, until_write, until_stall_check)
 
     def finish(self) -> None:
@@ -79,13 +79,13 @@ class WorkerLoop(Service):
         """
         if self.writer.is_waited_for:
             return False
-        if self._ahead.keeps_slots_busy:
+        if self._claim_ahead.keeps_slots_busy:
             return True
-        if self.slots.unstarted and self._ahead.count:
+        if self.slots.unstarted and self._claim_ahead.count:
             # Under a limit, these quick runs were only just claimed. If their results were written apart from
             # the earlier ones, each claim from now on would get only a part of the limit's capacity.
-            return not self._ahead.has_runs and self.poller.is_limited
-        return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
+            return not self._claim_ahead.has_runs and self.poller.is_limited
+        return self.slots.has_few_slots(FREE_SLOT_DIVISOR) and self.poller.has_backlog
 
     def request_tick(self) -> None:
         """Wake the worker's loop, so that it writes results and claims runs now.
@@ -102,7 +102,7 @@ class WorkerLoop(Service):
 
         Return whether the claim got all the runs that it asked for and its queue has more.
         """
-        self._ahead.throughput.record(self.slots.ended, time.monotonic())
+        self._claim_ahead.throughput.record(self.slots.ended, time.monotonic())
         is_busy = bool(self.slots.unstarted)
         if self._last_batch_claim is not None and self._last_batch_claim.has_failed:
             # Write without a claim this time, so that a failing claim can't hold the results back.
@@ -110,7 +110,7 @@ class WorkerLoop(Service):
             self.writer.write(None, is_busy=is_busy)
             return False
 
-        batch_claim = BatchClaim(self.poller, self._ahead, self.writer.using)
+        batch_claim = BatchClaim(self.poller, self._claim_ahead, self.writer.using)
         self._last_batch_claim = batch_claim
         try:
             self.writer.write(batch_claim.send_with, is_busy=is_busy)
@@ -125,11 +125,11 @@ class WorkerLoop(Service):
 class BatchClaim:
     """A claim that shares its transaction with a batch of writes, which saves a round trip and a commit."""
 
-    def __init__(self, poller: Poller, ahead: ClaimAhead, using: str) -> None:
+    def __init__(self, poller: Poller, claim_ahead: ClaimAhead, using: str) -> None:
         self.committed: CommittedClaim | None = None  # until its runs are started
         self.has_failed = False
         self._poller = poller
-        self._ahead = ahead
+        self._claim_ahead = claim_ahead
         self._using = using
 
     def send_with(self, batch: Sequence[Statement]) -> list[Rows]:
@@ -137,7 +137,7 @@ class BatchClaim:
 
         Return the result rows of each statement in the batch.
         """
-        claim = self._poller.choose_claim(self._ahead.count, is_alone=not batch)
+        claim = self._poller.choose_claim(self._claim_ahead.count, is_alone=not batch)
         if claim is None:
             return statements.fetch_all(batch, self._using) if batch else []
         try:
@@ -159,7 +159,7 @@ class BatchClaim:
         self.committed = None
         self._poller.start_runs(committed)
         claim, result, _ = committed
-        if claim.ahead and result.runs:
-            self._ahead.claimed_at = time.monotonic()
-        wanted = max(claim.slots + claim.ahead, 1)
+        if claim.runs_ahead and result.runs:
+            self._claim_ahead.claimed_at = time.monotonic()
+        wanted = max(claim.slots + claim.runs_ahead, 1)
         return result.has_more and len(result.runs) >= wanted

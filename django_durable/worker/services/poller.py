@@ -72,20 +72,24 @@ class FullPolls:
 class NextClaim(NamedTuple):
     """A planned request to claim runs from one queue. `send()` executes it.
 
-    It asks for `slots` runs to start now, and `ahead` more that will wait for a slot.
+    It asks for `slots` runs to start now, and `runs_ahead` more that will wait for a slot.
     """
 
     claimer: Claimer
     state: QueueState
     slots: int
-    ahead: int = 0
+    runs_ahead: int = 0
     count_slots: Callable[[], int] | None = None
 
     def send(self, batch: Sequence[Statement] = ()) -> CommittedClaim:
         began = time.monotonic()
         self.state.made_ready = 0
         result = self.claimer.claim(
-            self.state.queue.name, self.slots, ahead=self.ahead, batch=batch, count_slots=self.count_slots
+            self.state.queue.name,
+            self.slots,
+            runs_ahead=self.runs_ahead,
+            batch=batch,
+            count_slots=self.count_slots,
         )
         return CommittedClaim(self, result, began)
 
@@ -163,10 +167,10 @@ class Poller:
         self._wake_on_free_slot = bool(self._backlogged)
         return 0.0 if self.has_backlog else self.until_next_poll
 
-    def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
+    def choose_claim(self, runs_ahead: int, *, is_alone: bool = False) -> NextClaim | None:
         """Plan the next claim: which queue to take runs from, and how many. Return None for no claim.
 
-        `ahead` is the number of runs to prefetch beyond the free slots.
+        `runs_ahead` is the number of runs to claim ahead, beyond the free slots.
         """
         executor = self.executor
         states = self._queues.values()
@@ -184,22 +188,22 @@ class Poller:
         queue = state.queue.name
         count_slots = partial(self._count_slots, state, len(wanting), ended[queue])
         if not claimer.can_claim_ahead(queue) or self.slots.has_only_async_runs(queue):
-            ahead = 0
+            runs_ahead = 0
         # Runs that end so quickly will probably free their slots again while the batch is being written.
         expects_slots = (
             ended[queue] and claimer.hints[queue].needs_plan and not self.slots.has_only_async_runs(queue)
         )
-        claim = NextClaim(claimer, state, count_slots(), ahead, count_slots)
+        claim = NextClaim(claimer, state, count_slots(), runs_ahead, count_slots)
         if is_alone:  # There is no batch of writes whose transaction the claim could share.
-            return claim if ahead else None
-        has_room = claim.slots or ahead or expects_slots
+            return claim if runs_ahead else None
+        has_room = claim.slots or runs_ahead or expects_slots
         return claim if has_room and claimer.can_share(queue) else None
 
     def start_runs(self, committed: CommittedClaim) -> None:
         """Start the runs that a claim took, and decide when to next poll or claim from its queue."""
         claim, result, began = committed
-        may_wait = claim.slots + claim.ahead if claim.ahead else 0
-        self._dispatch(result.runs, may_wait)
+        max_waiting = claim.slots + claim.runs_ahead if claim.runs_ahead else 0
+        self._dispatch(result.runs, max_waiting)
         self._plan_next_poll(claim.claimer, claim.state, result, began)
 
     def notify(self, queue: str | None = None) -> None:
@@ -297,12 +301,12 @@ class Poller:
             if seconds is not None:
                 state.poll_by(time.monotonic() + max(seconds, MIN_INTERVAL))
 
-    def _dispatch(self, runs: list[Run], ahead: int = 0) -> None:
-        """Hand claimed runs to the slots. Up to `ahead` of them may wait for a slot to become free."""
+    def _dispatch(self, runs: list[Run], max_waiting: int = 0) -> None:
+        """Hand claimed runs to the slots. Up to `max_waiting` of them may wait for a free slot."""
         runs = self._suspects.admit(runs)
         if runs:
             # Start the runs first, so that they aren't stranded if the callback raises.
-            self.slots.start(runs, ahead)
+            self.slots.start(runs, max_waiting)
             self.notifier.record_claimed(runs)
             self.on_claimed(runs)
 
@@ -478,4 +482,4 @@ class Poller:
             return is_contended
         self.start_runs(committed)
         result = committed.result
-        return bool(result.runs) or result.peer_at_work or result.leaves_capacity
+        return bool(result.runs) or result.found_limit_locked or result.leaves_capacity

@@ -221,7 +221,7 @@ class QueueState:
         self._failure_log.succeeded()
         if result.has_more or len(result.runs) < self.made_ready:
             self.start_claiming()
-        elif result.peer_at_work and not result.runs:
+        elif result.found_limit_locked and not result.runs:
             self.stop_claiming()
             self.poll_by(time.monotonic() + SOON)
         elif (stopped := result.stopped_by) is not None and not stopped.queue_ended:
