@@ -506,7 +506,8 @@ def wait_for_two_connections(using: str, pool: Any) -> None:
     close_spare_connections()
     with ConnectionWait(using, _here.guard, lend_connections) as wait:
         for failures in count(1):
-            if has_room_for_two(using, pool):
+            has_room = has_room_for_two(using, pool)
+            if has_room:
                 return
             wait.check("its code starts a thread that needs a second one")
             time.sleep(SHORTAGE_BACKOFF.delay(failures))

@@ -134,14 +134,18 @@ def connect_when_free(connect: Callable[[], Any], pool: Any, wait: ConnectionWai
             except Exception as error:
                 if not is_connection_shortage(error):
                     raise
-                if is_pool_error(error) and is_server_down(wait.using):
-                    raise  # An outage also makes a pool time out.
+                if is_pool_error(error):
+                    # An outage also makes a pool time out, so try to connect without the pool.
+                    is_down = is_server_down(wait.using)
+                    if is_down:
+                        raise
                 reason = first_line(error)
             wait.check(reason)
             time.sleep(SHORTAGE_BACKOFF.delay(failures))
 
 
 def has_room_for_two(using: str, pool: Any) -> bool:
+    """Return whether two connections are free. Without a pool, find out by opening them."""
     import psycopg
 
     if pool is not None:
@@ -186,6 +190,7 @@ def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: ConnectionWait)
 
 
 def is_server_down(using: str) -> bool:
+    """Try to connect, and return whether that fails for a reason other than a shortage of connections."""
     import psycopg
 
     try:

@@ -123,5 +123,6 @@ def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
 
 def check_option_names(decorator: str, given: Mapping[str, Any], known: Collection[str]) -> None:
     """Raise TypeError, with a hint, if a decorator was given any leftover keyword arguments."""
-    for name in given:
+    if given:
+        name = next(iter(given))
         raise TypeError(f"@{decorator} has no option {name!r}{suggestion(name, known)}")

@@ -75,7 +75,8 @@ class ForkedProcess:
         return self._reap(os.WNOHANG)
 
     def wait(self) -> int:
-        return self._reap(0) or 0
+        returncode = self._reap(0)
+        return returncode or 0
 
     def kill(self) -> None:
         os.kill(self.pid, signal.SIGKILL)

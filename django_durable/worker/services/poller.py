@@ -442,7 +442,9 @@ class Poller:
             if not slots:
                 state.stop_claiming(WORKER_LIMIT)
             elif not self._is_closed:
-                found |= self._claim_and_start(NextClaim(claimer, state, slots))
+                claim = NextClaim(claimer, state, slots)
+                had_work = self._claim_and_start(claim)
+                found = found or had_work
         return found
 
     def _count_ended_runs(self, claimer: Claimer) -> Counter[str]:

@@ -248,8 +248,11 @@ def _enqueue_in_task(
 
     def insert_missing() -> list[str]:
         missing = [call for key, call in zip(keys, enqueue.calls, strict=True) if key not in known]
-        new = iter(enqueue.insert(number, missing) if missing else ())
-        return [known.get(key) or next(new) for key in keys]
+        if not missing:
+            return [known[key] for key in keys]
+        inserted = enqueue.insert(number, missing)
+        new_ids = iter(inserted)
+        return [known.get(key) or next(new_ids) for key in keys]
 
     to_write: ToWrite = partial(_add_fingerprints, Fingerprints(keys))
     if recorded is not None:

@@ -283,9 +283,11 @@ def call_on_thread(function: Callable[[], R]) -> R:
 
     with ThreadPoolExecutor(1) as thread:
         future = thread.submit(copy_context().run, call, _here.guard)
-        while not wait([future], CHECK_INTERVAL).done:
+        while True:
+            done, _ = wait([future], CHECK_INTERVAL)
+            if done:
+                return future.result()
             call_despite_loop(lend_connections)
-        return future.result()
 
 
 class ClosingThreads(TrackedThreads):
