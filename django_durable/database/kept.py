@@ -45,8 +45,8 @@ from django_durable.database.shortages import (
     WaitGuard,
     close_after_thread,
     connect_when_free,
-    has_room_for_two,
     is_connection_wanted,
+    probe_for_two_connections,
 )
 from django_durable.database.wrappers import is_own_query
 
@@ -506,7 +506,7 @@ def wait_for_two_connections(using: str, pool: Any) -> None:
     close_spare_connections()
     with ConnectionWait(using, _here.guard, lend_connections) as wait:
         for failures in count(1):
-            has_room = has_room_for_two(using, pool)
+            has_room = probe_for_two_connections(using, pool)
             if has_room:
                 return
             wait.check("its code starts a thread that needs a second one")

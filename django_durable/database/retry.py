@@ -37,7 +37,7 @@ from django_durable.database.errors import (
 from django_durable.database.kept import keeps_connections, wait_for_two_connections
 from django_durable.database.losses import forget_losses, has_lost_connection, is_disrupted_since, is_stale
 from django_durable.database.prepared import MISSING
-from django_durable.database.shortages import is_server_down, requesting_connection
+from django_durable.database.shortages import probe_for_outage, requesting_connection
 from django_durable.exceptions.causes import walk_causes
 from django_durable.exceptions.messages import excerpt
 
@@ -238,7 +238,7 @@ def is_outage(error: BaseException, using: str) -> bool:
     if isinstance(error, Error) and error in _outages:
         return _outages[error]
     if is_unavailable(error) and _is_from_another_database(error, using):
-        return is_server_down(using)  # One outage may have hit both.
+        return probe_for_outage(using)  # One outage may have hit both.
     # A database exception that user code raised itself matches no case, since it has no psycopg cause.
     match classify_error(error):
         case ErrorKind.SERVER_FULL:

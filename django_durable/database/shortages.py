@@ -136,7 +136,7 @@ def connect_when_free(connect: Callable[[], Any], pool: Any, wait: ConnectionWai
                     raise
                 if is_pool_error(error):
                     # An outage also makes a pool time out, so try to connect without the pool.
-                    is_down = is_server_down(wait.using)
+                    is_down = probe_for_outage(wait.using)
                     if is_down:
                         raise
                 reason = first_line(error)
@@ -144,7 +144,7 @@ def connect_when_free(connect: Callable[[], Any], pool: Any, wait: ConnectionWai
             time.sleep(SHORTAGE_BACKOFF.delay(failures))
 
 
-def has_room_for_two(using: str, pool: Any) -> bool:
+def probe_for_two_connections(using: str, pool: Any) -> bool:
     """Return whether two connections are free. Without a pool, find out by opening them."""
     import psycopg
 
@@ -189,7 +189,7 @@ def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: ConnectionWait)
     return taken.result()
 
 
-def is_server_down(using: str) -> bool:
+def probe_for_outage(using: str) -> bool:
     """Try to connect, and return whether that fails for a reason other than a shortage of connections."""
     import psycopg
 
