@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django_durable.conf import settings
 from django_durable.core.adapters import Dependents, PlainCall, adapters
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
@@ -24,17 +22,16 @@ from django_durable.database.retry import (
     transaction,
 )
 from django_durable.database.statements import fetch, text_array
-from django_durable.decorators import Enqueuer
 from django_durable.diagnostics.arguments import HIDDEN, redact_arguments
 from django_durable.discovery import task_modules
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.registry import Isolation
-from django_durable.runs.enqueue import encoded, enqueue_one
 from django_durable.runs.headers import omitting_locale
 from django_durable.workflows.current_run import (
     default_locale,
     get_run_context,
+    insert_run,
     is_owned,
     is_repeated,
     read_error,
@@ -109,9 +106,3 @@ __all__ = [
     "text_array",
     "transaction",
 ]
-
-
-def insert_run(job: Enqueuer[..., Any], /, **kwargs: Any) -> None:
-    """Enqueue a run from inside a step. The caller must have checked that this worker still owns the step."""
-    name = job.declaration.name
-    enqueue_one(name, job.options, encoded(name, ((), kwargs)))

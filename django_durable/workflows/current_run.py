@@ -5,16 +5,20 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from typing import Any, Protocol
 
 from django.conf import settings as django_settings
 from django.utils import timezone, translation
 
 from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
+from django_durable.core.options import Options
 from django_durable.database.retry import (
     check_login,
     remember_outage,
 )
 from django_durable.exceptions import OutsideWorkflow, WorkflowCancelled
+from django_durable.registry import WorkflowDeclaration
+from django_durable.runs.enqueue import encoded, enqueue_one
 from django_durable.runs.ownership import still_owned
 from django_durable.workflows.calls.results import read_results
 from django_durable.workflows.faults import Fault, blame
@@ -22,6 +26,13 @@ from django_durable.workflows.runtime.context import (
     WorkflowContext,
     enclosing_workflow,
 )
+
+
+class WorkflowWithOptions(Protocol):
+    """What `Workflow.using()` returns, whose class belongs to an outer layer."""
+
+    declaration: WorkflowDeclaration
+    options: Options
 
 
 def get_run_context() -> WorkflowContext:
@@ -34,6 +45,12 @@ def is_owned() -> bool:
     """Return whether the current run has been neither cancelled nor taken over by another worker."""
     context = get_run_context()
     return bool(still_owned({context.fence}, context.using))
+
+
+def insert_run(workflow: WorkflowWithOptions, /, **kwargs: Any) -> None:
+    """Enqueue a run from inside a step. The caller must have checked that this worker still owns the step."""
+    name = workflow.declaration.name
+    enqueue_one(name, workflow.options, encoded(name, ((), kwargs)))
 
 
 def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
