@@ -30,6 +30,7 @@ from django_durable.worker.services.heartbeat import Heartbeat
 from django_durable.worker.services.listener import CapacityNotifier
 from django_durable.worker.services.strays import AdoptStrayRuns
 from django_durable.worker.services.timing import (
+    IDLE,
     LISTENING_INTERVAL,
     MAX_PAUSE,
     MIN_INTERVAL,
@@ -180,7 +181,9 @@ class Poller:
         self._take_notifications(claimer)
         ended = self._count_ended_runs(claimer)
         wanting = [
-            each for each in states if each.has_backlog or (each.is_limited and ended[each.queue.name])
+            each
+            for each in states
+            if each.readiness.has_backlog or (each.readiness.is_limited and ended[each.queue.name])
         ]
         if not wanting or wanting[0].next_poll_at <= time.monotonic():
             return None
@@ -227,7 +230,7 @@ class Poller:
             self.notifier.queue_freed(queue)  # Other workers are told of any that this one doesn't claim.
         state = self._queues.get(queue)
         if state is not None and self._claimer is not None:
-            state.has_backlog = True
+            state.record_backlog()
             state.made_ready += ready
             self._claimer.expect_work(queue)
 
@@ -296,8 +299,9 @@ class Poller:
             states[queue] = states.pop(queue)
             self._queues = states
         limits = claimer.hints[queue].limits
-        if result.has_rates and state.stopped_by is not None and limits is not None:
-            seconds = seconds_to_next_start(queue, limits, state.stopped_by, began, claimer.using)
+        stopped_by = state.readiness.stopped_by
+        if result.has_rates and stopped_by is not None and limits is not None:
+            seconds = seconds_to_next_start(queue, limits, stopped_by, began, claimer.using)
             if seconds is not None:
                 state.poll_by(time.monotonic() + max(seconds, MIN_INTERVAL))
 
@@ -326,7 +330,7 @@ class Poller:
     @property
     def is_limited(self) -> bool:
         """Whether a concurrency or rate limit is keeping the runs of any queue from starting."""
-        return any(state.is_limited for state in self._queues.values())
+        return any(state.readiness.is_limited for state in self._queues.values())
 
     @property
     def has_several_backlogs(self) -> bool:
@@ -348,7 +352,7 @@ class Poller:
 
     @property
     def _backlogged(self) -> list[QueueState]:
-        return [state for state in self._queues.values() if state.has_backlog]
+        return [state for state in self._queues.values() if state.readiness.has_backlog]
 
     def _follow_served_queues(self) -> None:
         served = self.served_queues.queues
@@ -389,12 +393,13 @@ class Poller:
             queue = self._notified.pop()
             instant = self._cooldown.ends_at  # in the future if the worker has just found no work
             for name, state in self._queues.items():
-                if name == queue and (state.has_backlog or instant <= time.monotonic()):
+                has_backlog = state.readiness.has_backlog
+                if name == queue and (has_backlog or instant <= time.monotonic()):
                     state.start_claiming()
                     claimer.cursors.expire_poll(name)
                 elif queue in (name, None):
                     # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
-                    state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if state.has_backlog else instant)
+                    state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if has_backlog else instant)
 
     def _plan_extra_poll(self) -> bool:
         """Schedule an early poll of the idle queues if notifications may be getting lost.
@@ -403,7 +408,7 @@ class Poller:
         """
         if self.served_queues.listener.is_reliable:
             return False
-        idle = [state for state in self._queues.values() if not (state.is_limited or state.has_backlog)]
+        idle = [state for state in self._queues.values() if state.readiness == IDLE]
         for state in idle:
             state.poll_by(self._extra_polls.next_poll_at)
         return bool(idle)
@@ -428,7 +433,7 @@ class Poller:
                     earliest = now + MIN_INTERVAL if name in found else self._cooldown.ends_at
                     states[name].poll_by(max(now + seconds, earliest))
             self._plan_extra_poll()
-        return [state for name, state in states.items() if state.has_backlog or name in found]
+        return [state for name, state in states.items() if state.readiness.has_backlog or name in found]
 
     def _claim_from_each(self, states: list[QueueState], claimer: Claimer) -> bool:
         """Divide the free slots among these queues and claim runs. Return whether there was work."""
@@ -436,7 +441,7 @@ class Poller:
         for index, state in enumerate(states):
             # The claim from an earlier queue may have taken the last slot, or too many crash-prone runs.
             if self.slots.capacity(state.queue.name) <= 0 or not self._suspects.allows_claims:
-                state.has_backlog = True
+                state.record_backlog()
                 continue
             slots = self._count_slots(state, sharers=len(states) - index)
             if not slots:
@@ -453,7 +458,7 @@ class Poller:
         The counts matter only when claiming from a queue that has limits or fair scheduling. If no such queue
         has work, return an empty Counter.
         """
-        busy = [name for name, state in self._queues.items() if state.has_backlog or state.is_limited]
+        busy = [name for name, state in self._queues.items() if state.readiness != IDLE]
         if not any(claimer.hints[name].needs_plan for name in busy):
             return Counter()
         executions = self.slots.active.copy()

@@ -176,6 +176,22 @@ class ServedQueues(Service):
         self._slow = set(slow)
 
 
+class Readiness(NamedTuple):
+    """Whether a worker can expect a claim from a queue to get runs.
+
+    A queue is idle, backlogged or limited. If new work turns up in a limited queue, it is both backlogged and
+    limited, until the next claim shows whether the limit also holds that work back.
+    """
+
+    has_backlog: bool = False  # The worker claims as soon as it has a free slot, without a poll.
+    is_limited: bool = False  # A limit stopped the last claim.
+    stopped_by: StoppedBy | None = None  # identifies that limit, if the planner found it
+
+
+IDLE = Readiness()
+BACKLOGGED = Readiness(has_backlog=True)
+
+
 class QueueState:
     """Tracks whether one queue has work, and when to poll it next on the monotonic clock."""
 
@@ -185,9 +201,7 @@ class QueueState:
         # Even a queue with a backlog is polled, because only a poll finds runs that other workers have woken.
         self.next_poll_at = 0.0
         self.polled_at = -math.inf
-        self.has_backlog = False
-        self.is_limited = False
-        self.stopped_by: StoppedBy | None = None
+        self.readiness = IDLE
         self.made_ready = 0  # runs that this worker has made ready since its last claim began
         self._had_work = False  # according to the last poll
         self._expects_runs = True  # whether it would be a surprise if the next claim found nothing
@@ -206,8 +220,9 @@ class QueueState:
 
     def waits_for(self, queue: str, limit_key: str | None) -> bool:
         """Return whether this queue is blocked by a limit that applies to `queue` or `limit_key`."""
-        keys = self.stopped_by.limit_keys if self.stopped_by else ()
-        return self.is_limited and (queue == self.queue.name or limit_key in keys)
+        readiness = self.readiness
+        keys = readiness.stopped_by.limit_keys if readiness.stopped_by else ()
+        return readiness.is_limited and (queue == self.queue.name or limit_key in keys)
 
     def record_poll(self, now: float, jitter: float, *, has_work: bool) -> None:
         self.polled_at = now
@@ -230,7 +245,7 @@ class QueueState:
             self.stop_claiming(WORKER_LIMIT if result.leaves_woken else "")
         if result.leaves_capacity:
             self.poll_by(time.monotonic() + SOON)
-        if self._expects_runs and not (result.runs or self.is_limited):
+        if self._expects_runs and not (result.runs or self.readiness.is_limited):
             # The runs may only have been locked for a moment, and no second notification would come. To save
             # polls, a worker checks again only if it had reason to expect runs.
             self.poll_by(time.monotonic() + MAX_PAUSE)
@@ -247,18 +262,24 @@ class QueueState:
 
     def start_claiming(self) -> None:
         """Claim from the queue as soon as a slot is free, without a poll."""
-        self.has_backlog = True
-        self.is_limited = False
-        self.stopped_by = None
+        self.readiness = BACKLOGGED
+
+    def record_backlog(self) -> None:
+        """Like `start_claiming()`, but remember any limit that stopped the last claim."""
+        if self.readiness.is_limited:
+            self.readiness = self.readiness._replace(has_backlog=True)
+        else:
+            self.readiness = BACKLOGGED
 
     def stop_claiming(self, limit: str = "", stopped_by: StoppedBy | None = None) -> None:
         """Stop claiming from the queue until the next poll.
 
         If a limit is the reason, `limit` describes it for the log, and `stopped_by` identifies it.
         """
-        self.has_backlog = False
-        self.stopped_by = stopped_by
-        self.is_limited = bool(limit) or stopped_by is not None
+        if limit or stopped_by is not None:
+            self.readiness = Readiness(is_limited=True, stopped_by=stopped_by)
+        else:
+            self.readiness = IDLE
         if limit != self._logged_limit:
             self._logged_limit = limit
             extra = {"event": "held_back", "queue": self.queue.name, "by": limit}
