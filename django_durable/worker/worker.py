@@ -370,7 +370,7 @@ class Burst:
         threads = self.threads
         timer = threads.maintenance_timer
         # Keep these three reads in order, because each catches what the previous one missed.
-        last_poll = threads.poller.full_polls.last
+        last_poll = threads.poller.timing.full_polls.last
         claimed = threads.slots.active.totals.get("claimed", 0)
         is_busy = not threads.is_drained or time.monotonic() < threads.short_sleeps_end_at
         if is_busy or threads.has_housekeeping or claimed != self._claimed:

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture(autouse=True)
 def clock(monkeypatch) -> StillClock:
     monkeypatch.setattr("django_durable.core.retry.chance", random.Random(1).random)
-    monkeypatch.setattr("django_durable.worker.services.poller.random", random.Random(2))
+    monkeypatch.setattr("django_durable.worker.services.timing.random", random.Random(2))
     return StillClock(monkeypatch, *POLLING)
 
 

@@ -450,7 +450,7 @@ def test_a_waiting_run_is_claimed_when_it_wakes(clock):
 
 
 def test_the_poller_schedules_its_next_poll_for_when_a_suspended_run_is_due(monkeypatch):
-    monkeypatch.setattr("django_durable.worker.services.poller.LEARN_WAKES", 0.0)
+    monkeypatch.setattr("django_durable.worker.services.timing.LEARN_WAKES", 0.0)
     watch = Watch(slots=1, interval=100.0)
     watch.tick()
     assert watch.tick() > 90
@@ -517,10 +517,10 @@ def test_a_poll_of_all_queues_records_whether_it_found_work():
     watch = Watch(slots=2)
     number = watch.poller.poll_all()
     watch.tick()
-    assert watch.poller.full_polls.last == (number, True)
+    assert watch.poller.timing.full_polls.last == (number, True)
     number = watch.poller.poll_all()
     watch.tick()
-    assert watch.poller.full_polls.last == (number, False)
+    assert watch.poller.timing.full_polls.last == (number, False)
 
 
 def test_a_poll_of_all_queues_does_not_count_until_the_queue_list_is_loaded():
@@ -528,7 +528,7 @@ def test_a_poll_of_all_queues_does_not_count_until_the_queue_list_is_loaded():
     watch.served_queues.is_read = False
     watch.poller.poll_all()
     watch.tick()
-    assert watch.poller.full_polls.last.number == 0
+    assert watch.poller.timing.full_polls.last.number == 0
 
 
 def test_the_poller_claims_nothing_until_the_worker_is_ready():

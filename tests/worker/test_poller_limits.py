@@ -140,4 +140,4 @@ def test_finishing_a_run_does_not_trigger_a_poll_of_a_queue_blocked_by_an_unrela
     watch.tick()
     free = next(run for run in watch.pool.owned if run.queue == "default")
     watch.pool.end(free)
-    assert not watch.poller._queues["other"].readiness.has_backlog
+    assert not watch.poller.timing.queues["other"].readiness.has_backlog

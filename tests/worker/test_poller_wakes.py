@@ -94,7 +94,7 @@ def test_a_partition_at_its_concurrency_limit_does_not_delay_wake_ups_in_other_p
 
 
 def test_woken_runs_are_claimed_before_a_backlog_of_queued_runs(monkeypatch):
-    monkeypatch.setattr("django_durable.worker.services.poller.LEARN_WAKES", 0.0)
+    monkeypatch.setattr("django_durable.worker.services.timing.LEARN_WAKES", 0.0)
     ready(20)
     watch = Watch(slots=1, interval=100.0)
     watch.tick()

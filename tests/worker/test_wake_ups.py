@@ -51,7 +51,7 @@ def worker(settings, monkeypatch, per_second):
     """A worker with one slot, which suspends at every wait."""
     settings.DURABLE = {"SUSPEND_AFTER": 0.001}
     monkeypatch.setattr(poller, "LISTENING_INTERVAL", NEVER)
-    monkeypatch.setattr(poller, "LEARN_WAKES", NEVER)
+    monkeypatch.setattr(timing, "LEARN_WAKES", NEVER)
     monkeypatch.setattr(maintenance, "LISTENING_INTERVAL", NEVER)
     monkeypatch.setattr(timing, "LISTENING_INTERVAL", NEVER)
     monkeypatch.setattr(timing, "REREAD_INTERVAL", MOMENT)

@@ -23,8 +23,7 @@ from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool import slots
 from django_durable.worker.pool.admission import Throughput
-from django_durable.worker.services.poller import FullPoll
-from django_durable.worker.services.timing import LISTENING_INTERVAL
+from django_durable.worker.services.timing import LISTENING_INTERVAL, FullPoll
 from django_durable.worker.signals import StopRequests
 from django_durable.worker.worker import Worker, get_resident_megabytes
 from django_durable.workflows.runner import Execution
@@ -96,13 +95,13 @@ def test_a_burst_worker_polls_again_before_exiting_if_a_run_ended_during_its_las
     execution = Execution(*claim_ready(1))
     assert not supervisor.check_for_exit()
     active.add([execution], "sync")
-    poller.full_polls.last = FullPoll(
+    poller.timing.full_polls.last = FullPoll(
         1, found=False
     )  # it looked while the run was about to put another in line
     active.remove(execution, "succeeded")
     assert not supervisor.check_for_exit()
     assert not supervisor.check_for_exit()
-    poller.full_polls.last = FullPoll(2, found=False)
+    poller.timing.full_polls.last = FullPoll(2, found=False)
     assert supervisor.check_for_exit()
 
 

@@ -58,7 +58,7 @@ class WorkerLoop(Service):
             has_filled_slots = self._write_and_claim()
 
         # Poll the queues, claim from those with work, and start the runs, unless the slots were just filled.
-        until_poll = self.poller.until_next_poll
+        until_poll = self.poller.timing.until_next_poll
         can_skip_poll = has_filled_slots and until_poll > 0 and not self.poller.has_several_backlogs
         if not can_skip_poll:
             until_poll = self.poller.poll_and_claim()

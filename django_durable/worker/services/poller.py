@@ -1,13 +1,12 @@
 """Polls a worker's queues for work, and claims runs for the worker's free slots.
 
-The `timing` module decides when each queue is polled. If a PostgreSQL notification says that a particular
+`timing.PollTiming` decides when each queue is polled. If a PostgreSQL notification says that a particular
 queue has new runs, the poller claims them without polling first.
 """
 
 from __future__ import annotations
 
 import math
-import random
 import time
 from collections import Counter
 from collections.abc import Callable, Sequence
@@ -18,9 +17,7 @@ from typing import NamedTuple
 from uuid import UUID
 
 from django_durable.claims.claimer import Claimer, ClaimResult
-from django_durable.claims.cursors import COMMIT_MARGIN
 from django_durable.claims.identity import WorkerIdentity
-from django_durable.claims.rates import seconds_to_next_start
 from django_durable.core.run import Run
 from django_durable.database.errors import get_sqlstate, is_connection_lost, is_unavailable
 from django_durable.database.statements import Statement
@@ -32,42 +29,14 @@ from django_durable.worker.services.strays import AdoptStrayRuns
 from django_durable.worker.services.timing import (
     IDLE,
     LISTENING_INTERVAL,
-    MAX_PAUSE,
-    MIN_INTERVAL,
-    REREAD_INTERVAL,
     SOON,
     WORKER_LIMIT,
-    Cooldown,
-    ExtraPolls,
+    FullPoll,
+    PollTiming,
     QueueState,
     ServedQueues,
 )
 from django_durable.worker.services.writer import ResultWriter
-
-LEARN_WAKES = 1.0  # the maximum seconds from a suspension to the poll that learns when the run wakes
-JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
-
-
-class FullPoll(NamedTuple):
-    """The sequence number of a poll of all queues, and whether it found work."""
-
-    number: int
-    found: bool
-
-
-class FullPolls:
-    """Tracks whether a poll of all queues is pending, and whether the last one found work.
-
-    In burst mode, a worker exits only after such a poll has found none.
-    """
-
-    def __init__(self) -> None:
-        self.requested = 0  # the sequence number of the latest request
-        self.last = FullPoll(0, found=True)
-
-    @property
-    def is_pending(self) -> bool:
-        return self.requested > self.last.number
 
 
 class NextClaim(NamedTuple):
@@ -129,14 +98,9 @@ class Poller:
             slots, writer, served_queues.lease, get_executor=lambda: self.executor, start=self._dispatch
         )
         self._suspects = Suspects(writer, lambda: slots.owned, flush=writer.write)
-        self._cooldown = Cooldown()
-        self.full_polls = FullPolls()
-        self._queues: dict[str, QueueState] = {}  # in round-robin order
+        self.timing = PollTiming(served_queues)
         self._claimer: Claimer | None = None
         self._check_version_at = 0.0
-        self._notified: set[str | None] = set()  # None stands for all queues.
-        self._extra_polls = ExtraPolls()
-        self._clock_offset = 0.0  # the monotonic time minus the database's, as of the last claim
         self._wake_on_free_slot = False
         self._is_closed = False
 
@@ -148,25 +112,25 @@ class Poller:
             return math.inf
         if not self._may_claim:
             return SOON
-        self._follow_served_queues()
+        self.timing.follow_served_queues()
         claimer = self._prepare_claimer(executor)
-        self._take_notifications(claimer)
+        self.timing.take_notifications(claimer)
         self._wake_on_free_slot = True  # Set this before the check, so that no wake-up is lost.
         # Keep polling while runs claimed ahead fill the slots, so that work in other queues is still found.
         if not (self._has_capacity or self.slots.unstarted):
             return math.inf
 
-        full_poll_number = self.full_polls.requested
-        is_full_poll = self._wants_full_poll
+        full_poll_number = self.timing.full_polls.requested
+        is_full_poll = self.timing.wants_full_poll
         queues_with_work = self._poll(claimer, is_full_poll)
         found_work = self._claim_from_each(queues_with_work, claimer)
         if is_full_poll:
-            self.full_polls.last = FullPoll(full_poll_number, found_work or bool(self._backlogged))
+            self.timing.full_polls.last = FullPoll(full_poll_number, found_work or bool(self._backlogged))
 
         if not self._has_capacity:
             return math.inf
         self._wake_on_free_slot = bool(self._backlogged)
-        return 0.0 if self.has_backlog else self.until_next_poll
+        return 0.0 if self.has_backlog else self.timing.until_next_poll
 
     def choose_claim(self, runs_ahead: int, *, is_alone: bool = False) -> NextClaim | None:
         """Plan the next claim: which queue to take runs from, and how many. Return None for no claim.
@@ -174,11 +138,11 @@ class Poller:
         `runs_ahead` is the number of runs to claim ahead, beyond the free slots.
         """
         executor = self.executor
-        states = self._queues.values()
+        states = self.timing.queues.values()
         if executor is None or not self._may_claim:
             return None
         claimer = self._prepare_claimer(executor)
-        self._take_notifications(claimer)
+        self.timing.take_notifications(claimer)
         ended = self._count_ended_runs(claimer)
         wanting = [
             each
@@ -203,16 +167,18 @@ class Poller:
         return claim if has_room and claimer.can_share(queue) else None
 
     def start_runs(self, committed: CommittedClaim) -> None:
-        """Start the runs that a claim took, and decide when to next poll or claim from its queue."""
+        """Start the runs that a claim took, and report its result to `timing`."""
         claim, result, began = committed
         max_waiting = claim.slots + claim.runs_ahead if claim.runs_ahead else 0
         self._dispatch(result.runs, max_waiting)
-        self._plan_next_poll(claim.claimer, claim.state, result, began)
+        if result.runs:
+            self.timing.move_to_back(claim.state.queue.name)
+        self.timing.record_claim(claim.claimer, claim.state, result, began)
 
     def notify(self, queue: str | None = None) -> None:
         """Ask the poller to claim new runs from `queue`, or to poll all queues if it is None. Thread-safe."""
         if queue is None or queue in self.served_queues.queues:
-            self._notified.add(queue)
+            self.timing.notified.add(queue)
             self.wake()
         elif self.served_queues.serves(queue):
             self.served_queues.notify()  # The queue may be new, or no longer paused.
@@ -228,7 +194,7 @@ class Poller:
         # runs, and after the commit, with their number as `ready`.
         for _ in range(ready):
             self.notifier.queue_freed(queue)  # Other workers are told of any that this one doesn't claim.
-        state = self._queues.get(queue)
+        state = self.timing.queues.get(queue)
         if state is not None and self._claimer is not None:
             state.record_backlog()
             state.made_ready += ready
@@ -239,7 +205,7 @@ class Poller:
 
         Resume claiming from the queues that this limit was blocking, and notify the other workers.
         """
-        states = self._queues
+        states = self.timing.queues
         for state in states.values() if limit_key is not None else [states.get(queue)]:
             if state is not None and state.waits_for(queue, limit_key):
                 state.start_claiming()
@@ -249,30 +215,24 @@ class Poller:
             self.notifier.queue_freed(queue)
         if limit_key is not None:
             self.notifier.limit_freed(limit_key)
-        has_restarted_polls = self._extra_polls.record_end()
-        if has_restarted_polls:
-            is_planned = self._plan_extra_poll()
-            if is_planned:
-                self.wake()
+        has_planned_poll = self.timing.record_end()
+        if has_planned_poll:
+            self.wake()
 
     def run_suspended(self, queue: str, until: datetime | None = None) -> None:
         """Schedule a poll of the queue, so that a run that was just suspended resumes on time."""
-        state = self._queues.get(queue)
-        instant = time.monotonic() + LEARN_WAKES
-        if until is not None:
-            instant = min(instant, until.timestamp() + self._clock_offset)
-        if state is not None and instant < state.next_poll_at:
-            state.poll_by(instant)
+        has_planned_poll = self.timing.record_suspension(queue, until)
+        if has_planned_poll:
             self.wake()
 
     def poll_all(self) -> int:
         """Request a poll of every queue, and return the request's sequence number.
 
-        The poll is done once `full_polls.last.number` has reached that number.
+        The poll is done once `timing.full_polls.last.number` has reached that number.
         """
-        self.full_polls.requested += 1
+        self.timing.full_polls.requested += 1
         self.wake()
-        return self.full_polls.requested
+        return self.timing.full_polls.requested
 
     def close(self) -> None:
         """Stop claiming runs."""
@@ -282,28 +242,6 @@ class Poller:
     def executor(self) -> UUID | None:
         """The id of this worker's `Executor` row, or None if the worker must not claim runs now."""
         return None if self._is_closed else self.heartbeat.executor
-
-    def _plan_next_poll(self, claimer: Claimer, state: QueueState, result: ClaimResult, began: float) -> None:
-        queue = state.queue.name
-        state.record_claim(result)
-        self._cooldown.record(found_work=bool(result.runs))
-        if result.runs:
-            self._clock_offset = time.monotonic() - result.runs[0].started_us / 1_000_000
-            self._extra_polls.record_claim(len(result.runs), began)
-            self._plan_extra_poll()
-            if claimer.wake_cursors.is_used_for(queue):
-                state.poll_by(state.polled_at + COMMIT_MARGIN)  # Only a poll advances that cursor.
-            if claimer.identity.paused and result.has_more:
-                state.poll_by(state.polled_at + REREAD_INTERVAL)  # Only a poll notices paused runs piling up.
-            states = self._queues.copy()  # Work on a copy, because other threads read the dictionary.
-            states[queue] = states.pop(queue)
-            self._queues = states
-        limits = claimer.hints[queue].limits
-        stopped_by = state.readiness.stopped_by
-        if result.has_rates and stopped_by is not None and limits is not None:
-            seconds = seconds_to_next_start(queue, limits, stopped_by, began, claimer.using)
-            if seconds is not None:
-                state.poll_by(time.monotonic() + max(seconds, MIN_INTERVAL))
 
     def _dispatch(self, runs: list[Run], max_waiting: int = 0) -> None:
         """Hand claimed runs to the slots. Up to `max_waiting` of them may wait for a free slot."""
@@ -315,14 +253,6 @@ class Poller:
             self.on_claimed(runs)
 
     @property
-    def until_next_poll(self) -> float:
-        """The seconds until the next poll is due."""
-        if self._notified or self._wants_full_poll:
-            return 0.0
-        next_poll_at = min((state.next_poll_at for state in self._queues.values()), default=math.inf)
-        return max(0.0, next_poll_at - time.monotonic())
-
-    @property
     def has_backlog(self) -> bool:
         """Whether any queue has work for a free slot."""
         return any(self.slots.capacity(state.queue.name) > 0 for state in self._backlogged)
@@ -330,7 +260,7 @@ class Poller:
     @property
     def is_limited(self) -> bool:
         """Whether a concurrency or rate limit is keeping the runs of any queue from starting."""
-        return any(state.readiness.is_limited for state in self._queues.values())
+        return any(state.readiness.is_limited for state in self.timing.queues.values())
 
     @property
     def has_several_backlogs(self) -> bool:
@@ -341,10 +271,6 @@ class Poller:
         return self._suspects.allows_claims and self.may_begin()
 
     @property
-    def _wants_full_poll(self) -> bool:
-        return self.full_polls.is_pending and self.served_queues.is_read
-
-    @property
     def _has_capacity(self) -> bool:
         # Even with no queues, a burst needs an empty poll before it can end.
         queues = self.served_queues.queues
@@ -352,16 +278,7 @@ class Poller:
 
     @property
     def _backlogged(self) -> list[QueueState]:
-        return [state for state in self._queues.values() if state.readiness.has_backlog]
-
-    def _follow_served_queues(self) -> None:
-        served = self.served_queues.queues
-        shortest = LISTENING_INTERVAL if self.served_queues.listener.is_listening else 0.0
-        kept = {name: state for name, state in self._queues.items() if name in served}
-        self._queues = kept | {name: QueueState(queue) for name, queue in served.items() if name not in kept}
-        for name, state in self._queues.items():
-            state.queue = served[name]
-            state.interval = max(state.queue.interval, shortest)
+        return [state for state in self.timing.queues.values() if state.readiness.has_backlog]
 
     def _prepare_claimer(self, executor: UUID) -> Claimer:
         """Return the `Claimer`, which sends this worker's claim queries, after bringing it up to date.
@@ -377,7 +294,7 @@ class Poller:
         paused = self.served_queues.paused_names
         if claimer.identity.paused != paused:
             claimer.identity = replace(claimer.identity, paused=paused)
-            self._notified.add(None)
+            self.timing.notified.add(None)
         identity = claimer.identity
         skipped = self.slots.runner.deferrals.skipped_names(now)
         if identity.executor != executor or identity.skipped != skipped or now > self._check_version_at:
@@ -387,52 +304,14 @@ class Poller:
             )
         return claimer
 
-    def _take_notifications(self, claimer: Claimer) -> None:
-        """Schedule a claim or a poll for each pending notification of new work."""
-        while self._notified:
-            queue = self._notified.pop()
-            instant = self._cooldown.ends_at  # in the future if the worker has just found no work
-            for name, state in self._queues.items():
-                has_backlog = state.readiness.has_backlog
-                if name == queue and (has_backlog or instant <= time.monotonic()):
-                    state.start_claiming()
-                    claimer.cursors.expire_poll(name)
-                elif queue in (name, None):
-                    # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
-                    state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if has_backlog else instant)
-
-    def _plan_extra_poll(self) -> bool:
-        """Schedule an early poll of the idle queues if notifications may be getting lost.
-
-        Return whether one was scheduled.
-        """
-        if self.served_queues.listener.is_reliable:
-            return False
-        idle = [state for state in self._queues.values() if state.readiness == IDLE]
-        for state in idle:
-            state.poll_by(self._extra_polls.next_poll_at)
-        return bool(idle)
-
     def _poll(self, claimer: Claimer, is_full_poll: bool) -> list[QueueState]:
         """Poll the queues that are due. Return all queues that have work, in round-robin order."""
-        now = time.monotonic()
-        states = self._queues
+        states = self.timing.queues
+        names = list(states) if is_full_poll else self.timing.list_due_queues()
         found = []
-        if states and (is_full_poll or any(state.next_poll_at <= now for state in states.values())):
-            names = [name for name, state in states.items() if is_full_poll or state.joins_poll(now)]
+        if names:
             found = claimer.queues_with_work(names)
-            if not found:
-                self._cooldown.record(found_work=False)
-            # All queues get the same jitter, so that they continue to be polled together.
-            now = time.monotonic()
-            jitter = random.uniform(1 - JITTER, 1 + JITTER)
-            for name in names:
-                states[name].record_poll(now, jitter, has_work=name in found)
-                seconds = claimer.hints[name].wakes_in
-                if seconds is not None:
-                    earliest = now + MIN_INTERVAL if name in found else self._cooldown.ends_at
-                    states[name].poll_by(max(now + seconds, earliest))
-            self._plan_extra_poll()
+            self.timing.record_poll(claimer, names, found)
         return [state for name, state in states.items() if state.readiness.has_backlog or name in found]
 
     def _claim_from_each(self, states: list[QueueState], claimer: Claimer) -> bool:
@@ -458,7 +337,7 @@ class Poller:
         The counts matter only when claiming from a queue that has limits or fair scheduling. If no such queue
         has work, return an empty Counter.
         """
-        busy = [name for name, state in self._queues.items() if state.readiness != IDLE]
+        busy = [name for name, state in self.timing.queues.items() if state.readiness != IDLE]
         if not any(claimer.hints[name].needs_plan for name in busy):
             return Counter()
         executions = self.slots.active.copy()
@@ -482,11 +361,7 @@ class Poller:
                 self.stray_runs.search_soon()
             if is_unavailable(error):
                 raise
-            self._cooldown.record(found_work=False)
-            is_contended = claim.state.record_failure(error)
-            if is_contended:
-                claim.state.poll_by(self._cooldown.ends_at)
-            return is_contended
+            return self.timing.record_failure(claim.state, error)
         self.start_runs(committed)
         result = committed.result
         return bool(result.runs) or result.found_limit_locked or result.leaves_capacity

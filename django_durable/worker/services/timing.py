@@ -1,17 +1,22 @@
 """Decides which queues a worker polls, and when.
 
 Each queue is polled at a regular interval, or sooner if work is expected, as when a sleeping run is due.
+`PollTiming` makes these decisions, and keeps a `QueueState` for each queue.
 """
 
 from __future__ import annotations
 
 import logging
 import math
+import random
 import time
 from collections.abc import Callable, Collection, Iterable
+from datetime import datetime
 from typing import NamedTuple
 
-from django_durable.claims.claimer import ClaimResult
+from django_durable.claims.claimer import Claimer, ClaimResult
+from django_durable.claims.cursors import COMMIT_MARGIN
+from django_durable.claims.rates import seconds_to_next_start
 from django_durable.core.retry import Backoff
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 from django_durable.exceptions.messages import closest, did_you_mean
@@ -28,6 +33,8 @@ SHORTEST_PAUSE = 0.001
 SOON = 0.02  # seconds that another worker needs to finish a claim
 MAX_PAUSE = 0.25  # seconds; the longest that a worker waits when it has reason to expect work
 EARLY = 0.8  # After this fraction of its interval, a queue joins the polls of other queues.
+LEARN_WAKES = 1.0  # the maximum seconds from a suspension to the poll that learns when the run wakes
+JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
 DEADLOCK = "40P01"  # Claims take locks in a fixed order, so a deadlock is a bug and is logged as an error.
 WORKER_LIMIT = "a per-worker limit"
 
@@ -82,6 +89,28 @@ class ExtraPolls:
         waited = now - self._since
         # The interval doubles with each poll.
         return now + max(self._first_pause, waited) if waited < MAX_PAUSE else math.inf
+
+
+class FullPoll(NamedTuple):
+    """The sequence number of a poll of all queues, and whether it found work."""
+
+    number: int
+    found: bool
+
+
+class FullPolls:
+    """Tracks whether a poll of all queues is pending, and whether the last one found work.
+
+    In burst mode, a worker exits only after such a poll has found none.
+    """
+
+    def __init__(self) -> None:
+        self.requested = 0  # the sequence number of the latest request
+        self.last = FullPoll(0, found=True)
+
+    @property
+    def is_pending(self) -> bool:
+        return self.requested > self.last.number
 
 
 class ServedQueue(NamedTuple):
@@ -284,3 +313,139 @@ class QueueState:
             self._logged_limit = limit
             extra = {"event": "held_back", "queue": self.queue.name, "by": limit}
             logger.debug("Queue %r is held back by %s", self.queue.name, limit or "nothing", extra=extra)
+
+
+class PollTiming:
+    """Decides when a worker polls each of its queues, and in which order they get its free slots."""
+
+    def __init__(self, served_queues: ServedQueues) -> None:
+        self.served_queues = served_queues
+        self.full_polls = FullPolls()
+        self.queues: dict[str, QueueState] = {}  # in round-robin order
+        self.notified: set[str | None] = set()  # None stands for all queues.
+        self._cooldown = Cooldown()
+        self._extra_polls = ExtraPolls()
+        self._clock_offset = 0.0  # the monotonic time minus the database's, as of the last claim
+
+    @property
+    def until_next_poll(self) -> float:
+        """The seconds until the next poll is due."""
+        if self.notified or self.wants_full_poll:
+            return 0.0
+        next_poll_at = min((state.next_poll_at for state in self.queues.values()), default=math.inf)
+        return max(0.0, next_poll_at - time.monotonic())
+
+    @property
+    def wants_full_poll(self) -> bool:
+        return self.full_polls.is_pending and self.served_queues.is_read
+
+    def list_due_queues(self) -> list[str]:
+        """Return the queues to poll now. If any is due, this includes those that are nearly due."""
+        now = time.monotonic()
+        if not any(state.next_poll_at <= now for state in self.queues.values()):
+            return []
+        return [name for name, state in self.queues.items() if state.joins_poll(now)]
+
+    def follow_served_queues(self) -> None:
+        """Add and remove queues, and update their intervals, to match those that the worker serves."""
+        served = self.served_queues.queues
+        shortest = LISTENING_INTERVAL if self.served_queues.listener.is_listening else 0.0
+        kept = {name: state for name, state in self.queues.items() if name in served}
+        self.queues = kept | {name: QueueState(queue) for name, queue in served.items() if name not in kept}
+        for name, state in self.queues.items():
+            state.queue = served[name]
+            state.interval = max(state.queue.interval, shortest)
+
+    def move_to_back(self, queue: str) -> None:
+        """Put this queue last in the round-robin order."""
+        states = self.queues.copy()  # Work on a copy, because other threads read the dictionary.
+        states[queue] = states.pop(queue)
+        self.queues = states
+
+    def take_notifications(self, claimer: Claimer) -> None:
+        """Schedule a claim or a poll for each pending notification of new work."""
+        while self.notified:
+            queue = self.notified.pop()
+            instant = self._cooldown.ends_at  # in the future if the worker has just found no work
+            for name, state in self.queues.items():
+                has_backlog = state.readiness.has_backlog
+                if name == queue and (has_backlog or instant <= time.monotonic()):
+                    state.start_claiming()
+                    claimer.cursors.expire_poll(name)
+                elif queue in (name, None):
+                    # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
+                    state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if has_backlog else instant)
+
+    def record_poll(self, claimer: Claimer, names: list[str], found: list[str]) -> None:
+        """Schedule the next poll of the queues in `names`. Those in `found` had work in this one."""
+        if not found:
+            self._cooldown.record(found_work=False)
+        # All queues get the same jitter, so that they continue to be polled together.
+        now = time.monotonic()
+        jitter = random.uniform(1 - JITTER, 1 + JITTER)
+        for name in names:
+            state = self.queues[name]
+            state.record_poll(now, jitter, has_work=name in found)
+            seconds = claimer.hints[name].wakes_in
+            if seconds is not None:
+                earliest = now + MIN_INTERVAL if name in found else self._cooldown.ends_at
+                state.poll_by(max(now + seconds, earliest))
+        self._plan_extra_poll()
+
+    def record_claim(self, claimer: Claimer, state: QueueState, result: ClaimResult, began: float) -> None:
+        """Decide from the result of a claim when to next poll its queue, or claim from it."""
+        queue = state.queue.name
+        state.record_claim(result)
+        self._cooldown.record(found_work=bool(result.runs))
+        if result.runs:
+            self._clock_offset = time.monotonic() - result.runs[0].started_us / 1_000_000
+            self._extra_polls.record_claim(len(result.runs), began)
+            self._plan_extra_poll()
+            if claimer.wake_cursors.is_used_for(queue):
+                state.poll_by(state.polled_at + COMMIT_MARGIN)  # Only a poll advances that cursor.
+            if claimer.identity.paused and result.has_more:
+                state.poll_by(state.polled_at + REREAD_INTERVAL)  # Only a poll notices paused runs piling up.
+        limits = claimer.hints[queue].limits
+        stopped_by = state.readiness.stopped_by
+        if result.has_rates and stopped_by is not None and limits is not None:
+            seconds = seconds_to_next_start(queue, limits, stopped_by, began, claimer.using)
+            if seconds is not None:
+                state.poll_by(time.monotonic() + max(seconds, MIN_INTERVAL))
+
+    def record_failure(self, state: QueueState, error: Exception) -> bool:
+        """Record that a claim failed. If the cause was contention for locks, poll soon and return True."""
+        self._cooldown.record(found_work=False)
+        is_contended = state.record_failure(error)
+        if is_contended:
+            state.poll_by(self._cooldown.ends_at)
+        return is_contended
+
+    def record_end(self) -> bool:
+        """Note that a run has ended, and return whether that has scheduled an extra poll."""
+        has_restarted_polls = self._extra_polls.record_end()
+        if not has_restarted_polls:
+            return False
+        return self._plan_extra_poll()
+
+    def record_suspension(self, queue: str, until: datetime | None) -> bool:
+        """Schedule a poll in time for a suspended run. Return whether the next poll is now earlier."""
+        state = self.queues.get(queue)
+        instant = time.monotonic() + LEARN_WAKES
+        if until is not None:
+            instant = min(instant, until.timestamp() + self._clock_offset)
+        if state is not None and instant < state.next_poll_at:
+            state.poll_by(instant)
+            return True
+        return False
+
+    def _plan_extra_poll(self) -> bool:
+        """Schedule an early poll of the idle queues if notifications may be getting lost.
+
+        Return whether one was scheduled.
+        """
+        if self.served_queues.listener.is_reliable:
+            return False
+        idle = [state for state in self.queues.values() if state.readiness == IDLE]
+        for state in idle:
+            state.poll_by(self._extra_polls.next_poll_at)
+        return bool(idle)
