@@ -299,7 +299,7 @@ def test_admin_pages_use_the_stylesheet_and_have_no_inline_styles_or_click_handl
     assert "onclick=" not in html
 
 
-def test_every_page_of_the_app_opens(admin_client):
+def test_the_admin_index_lists_runs_queues_limits_schedules_and_workers(admin_client):
     html = admin_client.get("/admin/durable/").content.decode()
     for name in ("Runs", "Queues", "Limits", "Schedules", "Workers"):
         assert name in html

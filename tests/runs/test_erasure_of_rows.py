@@ -135,7 +135,7 @@ def test_erasure_calls_a_soft_deleting_models_delete_once_and_reports_the_row_as
     assert about_seat.status == Status.WAITING
 
 
-def test_erase_reports_no_deleted_row_if_given_a_string_instead_of_an_instance(member):
+def test_erase_returns_row_deleted_false_if_given_a_model_label_and_pk_instead_of_an_instance(member):
     erasure = erase(f"testapp.member:{member.pk}")
     drain()
     assert erasure.result(timeout=0) == {"erased": 0, "kept": {}, "row_deleted": False}

@@ -172,7 +172,7 @@ def test_the_poller_is_notified_when_a_workflow_ends_and_when_its_outcome_is_wri
     assert told == [1] * 4
 
 
-def test_threads_are_started_on_demand_up_to_the_number_of_slots():
+def test_consecutive_runs_start_only_one_thread():
     house = House(4)
     try:
         before = set(threading.enumerate())

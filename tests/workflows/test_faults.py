@@ -482,7 +482,7 @@ class TestDeploy:
             monkeypatch.setattr(vault, "is_down", True)
         self.assert_waits_for_the_fix(run, shop, fix)
 
-    def test_a_run_with_undos_waits_for_a_fix_if_its_step_cannot_decode_another_runs_result(self, shop):
+    def test_a_run_waits_instead_of_undoing_its_steps_if_another_runs_result_cannot_be_decoded(self, shop):
         other = workflow(name="faults.other")(lambda: 1).enqueue()
         drain()
         stored = WorkflowStatus.objects.filter(pk=other.id)

@@ -288,11 +288,11 @@ def test_a_cancelled_aenqueue_either_creates_and_records_the_child_or_does_neith
     assert {child for child in recorded if child is not None} == {each.id for each in children}
 
 
-@pytest.mark.parametrize("error", [asyncio.CancelledError, StopIteration, GeneratorExit, SystemExit])
+@pytest.mark.parametrize("error", [asyncio.CancelledError, KeyboardInterrupt, GeneratorExit, SystemExit])
 def test_an_unusual_exception_in_an_async_step_is_recorded_as_its_failure(drain, error):
     @step
     async def odd():
-        raise error if error is not StopIteration else KeyboardInterrupt
+        raise error
 
     @workflow(name="odd")
     async def body():
