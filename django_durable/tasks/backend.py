@@ -61,6 +61,7 @@ from django_durable.tasks.declaration import (
 from django_durable.tasks.results import create_local_result, describe_error, mark_started, update_result
 from django_durable.tasks.uniqueness import list_call_hashes, list_deduplication_ids
 from django_durable.workflows.runtime.driver import is_plain_call, perform, twin
+from django_durable.workflows.runtime.guards import warn_if_thread_of_body
 
 OPTIONS = ("id_function", *OWN_OPTIONS)
 # This maps database functions to their Python equivalents. None stands for the default run ids.
@@ -182,6 +183,7 @@ class DurableBackend(BaseBackend):
             check_storable(call)  # Refuse arguments that can't be stored before they are hashed.
         ids, hashes = self._identify_call(task, call.args, call.kwargs)
         options = self._build_options(task, call.args, call.kwargs, ids)
+        warn_if_thread_of_body()
         if is_plain_call():
             return storage.enqueue_directly(self, task, call, options, ids, hashes)
         with unrecorded_in_task_transaction():

@@ -36,6 +36,7 @@ from django_durable.workflows.runtime.context import (
     step_number,
 )
 from django_durable.workflows.runtime.driver import is_plain_call, perform
+from django_durable.workflows.runtime.guards import warn_if_thread_of_body
 
 E = TypeVar("E", bound=BaseException)
 R = TypeVar("R")
@@ -278,6 +279,7 @@ def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = l
 
     The function `becomes` converts the result for the caller.
     """
+    warn_if_thread_of_body()
     if is_plain_call():
         return becomes(act())
     return perform(f"{verb}()", lambda: converted(_begin(verb, act), becomes))

@@ -43,12 +43,14 @@ from django_durable.workflows.runtime.context import (
     required,
 )
 from django_durable.workflows.runtime.driver import is_plain_call, perform
+from django_durable.workflows.runtime.guards import warn_if_thread_of_body
 
 TRIES = 5
 
 
 def enqueue(name: str, options: Options, call: Call, *, title: str = "enqueue()") -> Handle:
     """Enqueue a run. Inside a workflow function, the run is a child and the call is a recorded step."""
+    warn_if_thread_of_body()
     if is_plain_call():
         return _enqueue(name, options, call)
     with unrecorded_in_task_transaction():

@@ -145,7 +145,6 @@ def is_plain_call() -> bool:
 
     It can if the caller is sync code outside any run, and no `after_calls` test hooks are installed.
     """
-    warn_if_thread_of_body()
     return enclosing_workflow() is None and not (wants_coroutine.get() or after_calls or is_on_loop())
 
 
