@@ -215,6 +215,10 @@ class Runner:
                 outcome = await self._acall(execution)
         except BaseException as error:
             outcome = self._defer_or_raise(execution, error)
+        if _is_stored(outcome):
+            # The worker learns of the end at once, and may send a query to notify other workers.
+            await in_thread(partial(self._end, execution, outcome))
+            return outcome
         written = self._end(execution, outcome)
         if written is not None:
             was_owned = await asyncio.wrap_future(written)
@@ -375,7 +379,7 @@ class Runner:
         ending = Ending(execution.fence, outcome)
         task = find_task(execution.run.name) if isinstance(outcome, FINAL) else None
         written: Future[bool] | None = None
-        if isinstance(outcome, Waiting) and outcome.is_written:
+        if _is_stored(outcome):
             execution.written(True)
         elif task is None:
             self.writer.end(ending, execution.written)
@@ -407,6 +411,11 @@ class Runner:
             logger.error("Could not send task_finished for %s without a connection", execution.run.id)
         finally:
             execution.written(was_owned)
+
+
+def _is_stored(outcome: Outcome) -> bool:
+    """Return whether the outcome is a suspension that has already been committed."""
+    return isinstance(outcome, Waiting) and outcome.is_written
 
 
 def _log_task_finished(task: BaseTaskDeclaration, execution: Execution, was_owned: bool) -> None:

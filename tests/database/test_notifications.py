@@ -7,9 +7,10 @@ from contextlib import closing
 from datetime import UTC, datetime
 
 import pytest
+from django.core.management import call_command
 from django.db import connection, connections, transaction
 
-from django_durable import control, recv, schedule, workflow
+from django_durable import arecv, control, recv, schedule, workflow
 from django_durable.database import notifications
 from django_durable.database.notifications import ANYTHING, READY, RUNS_AND_TIMERS, TIMERS
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed
@@ -265,3 +266,23 @@ def test_enqueueing_a_failure_handler_notifies_once_if_notifications_are_enabled
         received()
         run.cancel() if end == "cancel" else cancel_overdue("default")
     assert (received(), len(run.follow_ups())) == (is_enabled, 1)
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_a_worker_without_maintenance_notifies_the_others_when_a_run_waits_with_a_timeout(
+    subjects, caplog, is_async
+):
+    @workflow
+    def wait_for_approval():
+        recv("approval", timeout=3600)
+
+    @workflow
+    async def await_approval():
+        await arecv("approval", timeout=3600)
+
+    run = (await_approval if is_async else wait_for_approval).enqueue()
+    subjects()
+    call_command("run_queues", "--burst", "--no-maintenance")
+    assert run.status == "WAITING"
+    assert not [record for record in caplog.records if record.exc_info]
+    assert RUNS_AND_TIMERS in subjects()
