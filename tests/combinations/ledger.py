@@ -32,7 +32,9 @@ def note_in_transaction(run, item):
 def read():
     """Return (run, what, item) for each entry of the file in order, and then for the committed effects."""
     file = FOLDER / "ledger"
-    entries = [tuple(json.loads(line)) for line in file.read_text().splitlines()] if file.exists() else []
+    lines = file.read_text().splitlines(keepends=True) if file.exists() else []
+    # A worker may still be writing the last line.
+    entries = [tuple(json.loads(line)) for line in lines if line.endswith("\n")]
     with connection.cursor() as cursor:
         cursor.execute("SELECT run, 'effect', item FROM effect")
         return entries + cursor.fetchall()
