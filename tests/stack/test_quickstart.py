@@ -125,6 +125,7 @@ def test_each_step_of_the_quickstart_does_what_the_page_says(read):
     reader.sees_in_terminal()  # why the run is waiting
 
     reader.sees_in_terminal()  # the first worker
+    reader.sees_in_terminal()  # the recovery, which may be logged after the run has resumed
     successor = reader.sees_in_terminal()
     assert "Charged" not in successor.output
     assert re.search(reader.follow(), reader.open("/"))
