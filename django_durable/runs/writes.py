@@ -75,6 +75,7 @@ class Change(NamedTuple):
     queue: str | None = None  # the queue in which it probably wakes a run
     is_poll: bool = False  # whether it looks for what a suspension in the same batch would wait for
     repeat_until: float = 0.0  # A worker repeats it while it returns no rows, until this monotonic time.
+    recorded_step: int | None = None  # the step whose result it records, if it returns a row
 
     @property
     def size(self) -> int:
@@ -110,6 +111,7 @@ class Receipt:
     __slots__ = (
         "_callbacks",
         "answer",
+        "before_done",
         "error",
         "failures",
         "fence",
@@ -131,6 +133,7 @@ class Receipt:
         self.answer: Any = None
         self.error: BaseException | None = None
         self.failures = 0
+        self.before_done: Callable[[], object] | None = None  # called before any waiting thread can continue
         self._callbacks: list[Callable[[], object]] = []
 
     def wait(self) -> Any:
@@ -158,6 +161,9 @@ class Receipt:
     def finish(self, answer: Any = None, error: BaseException | None = None) -> None:
         self.answer = answer
         self.error = error
+        if self.before_done is not None:
+            self.before_done()
+            self.before_done = None
         self.is_done = True
         callbacks = self._callbacks
         self._callbacks = []

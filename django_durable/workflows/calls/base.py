@@ -183,7 +183,8 @@ def build_change(
         "output": serializer.encode(None, "the result", context.run.serialization),
         "record_serialization": context.run.serialization,
     }
-    return Change(context.fence, statement, {**params, **call}, Evidence.CHECKPOINT)
+    step = None if name is None else number
+    return Change(context.fence, statement, {**params, **call}, Evidence.CHECKPOINT, recorded_step=step)
 
 
 def build_unrecorded_change(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:

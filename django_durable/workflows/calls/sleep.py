@@ -133,4 +133,5 @@ def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
     if context.numbering.is_concurrent and not context.deliveries.has(number) and not context.is_dry_run:
         yield Pause(0)  # A replay begins on the event loop. Yielding moves the write below to a thread.
         # Record when the sleep ended, so that a replay can order it among the calls of other branches.
-        context.commit(Change(context.fence, "update_sleep_ended", {"step": number, "until": until}))
+        params = {"step": number, "until": until}
+        context.commit(Change(context.fence, "update_sleep_ended", params, recorded_step=number))

@@ -46,11 +46,6 @@ class Remaining(NamedTuple):
     statuses: Sequence[str]
 
 
-class WaitingTask(NamedTuple):
-    task: asyncio.Task[Any] | None
-    released: asyncio.Future[None]
-
-
 # Reads the runs, on a thread, and sets the values of the calls that it can record, in the given order.
 ResultPoll = Callable[[WorkflowContext, Sequence[ResultCall]], Remaining]
 
@@ -78,7 +73,7 @@ class Watcher:
     def __init__(self, context: WorkflowContext, poll: ResultPoll) -> None:
         self._context = context
         self._poll = poll
-        self._callers: dict[ResultCall, WaitingTask] = {}
+        self._callers: dict[ResultCall, asyncio.Future[None]] = {}  # Each future releases its caller.
         self._has_changed = False  # whether a call has come or gone since the last poll began
         self._offered: Wait | None = None
         self._alarm: asyncio.Timeout | None = None
@@ -87,7 +82,7 @@ class Watcher:
     async def wait(self, call: ResultCall, on_cancel: Callable[[], None]) -> Any:
         released = self._task.get_loop().create_future()
         self._note_change()
-        self._callers[call] = WaitingTask(asyncio.current_task(), released)
+        self._callers[call] = released
         if self._is_body_idle:
             self._wake()
         try:
@@ -190,13 +185,10 @@ class Watcher:
             self._offered = None
 
     def _release(self, call: ResultCall) -> None:
-        caller = self._remove(call)
-        # A call that is recorded later must not overtake this one while its task wakes up.
-        if call.value.exception() is None:
-            self._context.deliveries.reserve_place(caller.task)
-        caller.released.set_result(None)
+        released = self._remove(call)
+        released.set_result(None)
 
-    def _remove(self, call: ResultCall) -> WaitingTask:
+    def _remove(self, call: ResultCall) -> asyncio.Future[None]:
         if len(self._callers) == 1:
             del _watchers[self._context]
         return self._callers.pop(call)

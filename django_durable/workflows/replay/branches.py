@@ -23,6 +23,7 @@ from django_durable.core.record_names import CURSOR, ENQUEUE, SLEEP, TIMERS
 from django_durable.core.run import Wait
 from django_durable.exceptions import AsyncBodyNeeded
 from django_durable.runs.checkpoints import StoredCheckpoint
+from django_durable.workflows.replay.commit_order import CommitOrder
 from django_durable.workflows.replay.numbering import Branch, Numbering, TaskScope, current_task
 
 WHY = "several concurrent tasks make durable calls"
@@ -223,8 +224,8 @@ class SyncBodyTasks:
 
 
 class Waiter(NamedTuple):
-    order: int
-    arrival: int
+    order: int  # the index of a replayed result, or else UNRECORDED or LEAVING
+    position: int  # in the `CommitOrder`
     is_next: asyncio.Future[None]
 
 
@@ -240,8 +241,7 @@ class ResultOrder:
         self._waiters: list[Waiter] = []
         # The index of the call that each task is replaying.
         self._replaying: dict[asyncio.Task[Any] | None, int] = {}
-        self._arrivals = count()
-        self._reserved: dict[asyncio.Task[Any] | None, int] = {}  # arrivals, by task
+        self.commits = CommitOrder()  # for the results that this execution records
         self._is_delivery_scheduled = False
         self._skip_timer: asyncio.TimerHandle | None = None
 
@@ -286,16 +286,27 @@ class ResultOrder:
                 self.delivered(index)
                 self._schedule_delivery()
 
-    def reserve_place(self, task: asyncio.Task[Any] | None) -> None:
-        """Ensure that this asyncio task receives its new result before any that are recorded later."""
-        self._reserved[task] = next(self._arrivals)
-        self._schedule_delivery()
+    @contextmanager
+    def executing(self, numbers: Sequence[int]) -> Iterator[None]:
+        """Keep later results from overtaking that of the new call with these step numbers."""
+        self.commits.begin_call(current_task(), numbers)
+        try:
+            yield
+        finally:
+            self.commits.end_call(numbers)
+            self.let_others_pass()
+
+    def let_others_pass(self) -> None:
+        """Stop holding back later results for what the current task has recorded so far."""
+        self.commits.take_position(current_task())
+        if self._waiters and self._skip_timer is None:  # A running timer schedules the delivery itself.
+            self._schedule_delivery()
 
     async def wait_for_earlier(self, index: int = UNRECORDED) -> None:
         """Wait until all earlier results are delivered to the workflow function."""
         task = current_task()
         self._replaying.pop(task, None)
-        arrival = self._reserved.pop(task, next(self._arrivals))
+        position = self.commits.take_position(task)
         if not self._numbering.is_concurrent:
             self.delivered(index)
             return
@@ -304,10 +315,11 @@ class ResultOrder:
             and not self._is_delivery_scheduled
             and not self._waiters
             and not self._undelivered
+            and not self.commits.has_earlier(position)
         ):
             self._schedule_delivery()
             return
-        waiter = Waiter(index, arrival, asyncio.get_running_loop().create_future())
+        waiter = Waiter(index, position, asyncio.get_running_loop().create_future())
         heappush(self._waiters, waiter)
         self._schedule_delivery()
         try:
@@ -341,7 +353,10 @@ class ResultOrder:
             if self._first_undelivered not in self._replaying.values():
                 self._skip_timer = loop.call_later(SKIP_AFTER, self._skip_missing_calls)
             return
-        first = heappop(self._waiters)
+        first = self._waiters[0]
+        if first.order >= UNRECORDED and self.commits.has_earlier(first.position):
+            return  # The earlier result schedules the next delivery when it arrives.
+        heappop(self._waiters)
         first.is_next.set_result(None)
         if first.order == LEAVING:
             for waiter in self._waiters:

@@ -37,6 +37,7 @@ from django_durable.runs.checkpoints import (
 )
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Receipt, Write
 from django_durable.workflows.replay.branches import Branches, ResultOrder, SyncBodyTasks
+from django_durable.workflows.replay.commit_order import CommitOrder
 from django_durable.workflows.replay.fit import Fit
 from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
 from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light
@@ -238,6 +239,7 @@ class WorkflowContext:
     # The latest write of a sync workflow, which keeps running until it needs the commit. Writes are committed
     # in order, so earlier ones needn't be tracked.
     pending_write: Receipt | None = None
+    commit_order: CommitOrder | None = None  # None until an async workflow executes concurrent calls
     batches_children: bool = True  # False once a batch has rejected children of this run
     # Whether the run has used on_duplicate="follow" or "replace". If it passed its own deduplication id, the
     # new run can't start until this one has ended.
@@ -433,7 +435,7 @@ class WorkflowContext:
         receipts = [Receipt(write, is_last=is_last) for write in writes]
         receipt = receipts[-1]
         try:
-            self.writer.submit(*receipts)
+            self._submit(*receipts)
         except BaseException as error:
             receipt.finish(error=error)
         # An async workflow can't leave the wait to its next call, which would block the event loop.
@@ -447,7 +449,7 @@ class WorkflowContext:
         """Submit a database write, wait for it to commit, and return its result or raise its error."""
         receipt = Receipt(write, is_awaited=True)
         if suspension is None or not self.suspends_early:
-            self.writer.submit(receipt)
+            self._submit(receipt)
             return receipt.wait()
         # The write polls for what `suspension` describes, such as a message. If it finds nothing, the run may
         # be suspended in the same commit.
@@ -455,12 +457,18 @@ class WorkflowContext:
         ending = Receipt(
             Ending(self.fence, Waiting(suspension), is_optional=True, step=step), is_awaited=True
         )
-        self.writer.submit(ending, receipt)
+        self._submit(ending, receipt)
         is_suspended = ending.wait()
         if is_suspended:
             self.broken_by = exceptions.Suspended(suspension, is_written=True)
             raise self.broken_by
         return receipt.wait()
+
+    def _submit(self, *receipts: Receipt) -> None:
+        if self.commit_order is not None:
+            for receipt in receipts:
+                self.commit_order.watch(receipt)
+        self.writer.submit(*receipts)
 
     @contextmanager
     def joining(self) -> Iterator[Callable[[Write], Any]]:
@@ -469,8 +477,17 @@ class WorkflowContext:
         Inside `atomic()`, the write joins the caller's transaction. Otherwise, the function waits until the
         write has been committed separately.
         """
+
+        def execute(write: Write) -> Any:
+            if not connections[self.using].in_atomic_block:
+                return self.commit(write)
+            answer = join(write)
+            if self.commit_order is not None:
+                self.commit_order.add_joined(write, self.using)
+            return answer
+
         with self.writer.joining() as join:
-            yield lambda write: join(write) if connections[self.using].in_atomic_block else self.commit(write)
+            yield execute
 
     def await_writes(self) -> None:
         """Wait until everything that a sync workflow has recorded is committed."""

@@ -137,7 +137,7 @@ def _begin_async(
     finally:
         context.numbering.noted = None
     index = context.deliveries.take_index(numbers) if context.history else UNRECORDED
-    return _adrive(context, begun, AsyncCall(call, numbers[0], index) if numbers else None)
+    return _adrive(context, begun, AsyncCall(call, numbers, index) if numbers else None)
 
 
 def is_plain_call() -> bool:
@@ -276,8 +276,11 @@ async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call:
             return result
         if context.history and call.number not in context.history:
             await context.fit.catch_up(call.number)
-        result = await adrive(context, begun, on_cancel)
-        if context.numbering.has_tasks:
+        if not context.numbering.has_tasks:
+            return await adrive(context, begun, on_cancel)
+        context.commit_order = context.deliveries.commits
+        with context.deliveries.executing(call.numbers):
+            result = await adrive(context, begun, on_cancel)
             await context.deliveries.wait_for_earlier()
         return result
     except asyncio.CancelledError as cancel:
@@ -301,6 +304,9 @@ async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel:
         operation = begun
         request = await in_thread_to_completion(partial(_advance, operation, None), on_cancel)
     while not isinstance(request, _Finished):
+        if context is not None and context.numbering.has_tasks and not isinstance(request, Commit):
+            # The call isn't over. At most, it has recorded its beginning, such as the start of a child.
+            context.deliveries.let_others_pass()
         answer = await _await(context, request, on_cancel)
         if isinstance(request, Commit | OnLoop):  # All that's left is to return, which doesn't block.
             request = _advance(operation, answer)

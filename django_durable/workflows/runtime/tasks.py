@@ -142,11 +142,16 @@ class CountingTaskFactory:
 
 
 class AsyncCall(NamedTuple):
-    """A durable call of an async workflow, identified by the first step number that it took."""
+    """A durable call of an async workflow."""
 
     title: str
-    number: StepNumber
+    numbers: list[StepNumber]
     order: int  # its index among the recorded calls, by time of completion
+
+    @property
+    def number(self) -> StepNumber:
+        """The first step number that the call took, which identifies it."""
+        return self.numbers[0]
 
 
 async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseException) -> None:
