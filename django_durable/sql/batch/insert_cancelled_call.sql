@@ -1,5 +1,6 @@
 -- Record that a body cancelled a call, replacing any result that the call has recorded meanwhile.
 -- A child that the call started is kept. A message that it received can be received again.
+-- The time is replaced too, so that a replay first delivers the result that led to the cancellation.
 --   indexes    durable_step_output_pkey, durable_message_step
 --   locks      the rows it writes
 --   returns    the run's id
@@ -11,7 +12,8 @@ WITH {{own_run}}, recorded AS (
         clock_timestamp() - %(seconds)s * interval '1 second', clock_timestamp()
     FROM owned
     ON CONFLICT (workflow_id, step) DO UPDATE
-        SET name = excluded.name, output = excluded.output, error = excluded.error, serialization = 'json'
+        SET name = excluded.name, output = excluded.output, error = excluded.error, serialization = 'json',
+            completed_at = excluded.completed_at
 ), returned AS (
     UPDATE durable_message AS m
     SET consumed_step = NULL

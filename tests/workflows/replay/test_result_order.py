@@ -348,3 +348,28 @@ def test_the_end_time_of_a_sleep_is_recorded_only_if_other_calls_run_concurrentl
         drain_all()
     rows = [StepOutput.objects.get(workflow_id=run.id, name="durable.sleep") for run in runs]
     assert [row.completed_at.timestamp() >= float(row.output or 0) for row in rows] == [False, True]
+
+
+@pytest.mark.parametrize("loser", ["sleep", "child"])
+def test_a_call_that_was_cancelled_after_losing_a_race_is_not_executed_again_on_replay(die_once, loser):
+    @workflow
+    async def child():
+        await arecv()
+
+    @step
+    def win():
+        pass
+
+    @workflow
+    async def racing():
+        calls = [asleep(3600) if loser == "sleep" else child(), win.acall()]
+        tasks = [asyncio.create_task(call) for call in calls]
+        _, waiting = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        waiting.pop().cancel()
+        await asyncio.wait(tasks)
+        seen.append([row async for row in StepOutput.objects.order_by("step").values()])
+        die_once()
+
+    run = die_once.then_run(racing.enqueue())
+    assert run.status == Status.SUCCESS
+    assert seen[1] == seen[0]
