@@ -299,6 +299,7 @@ EXECUTION = {
     "delete_starts_taken_back": Wanted({"ids": IDS, "tokens": TOKENS}, 900, sorts=True),
 }
 WAITS = {
+    "update_step_ended": Wanted({"id": IDS[0], "token": TOKEN, "step": 1}),
     "update_sleep_ended": Wanted({"id": IDS[0], "token": TOKEN, "step": 1, "until": 1.0}),
     "lock_waits": Wanted(SUSPENDED, 900),
     "update_suspended": Wanted(SUSPENDED, 900),

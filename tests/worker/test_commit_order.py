@@ -135,25 +135,30 @@ def test_an_async_step_does_not_overtake_a_child_result_that_is_slow_to_decode(m
     assert race(child.acall, overtaker.step) == [[0, 1], [0, 1]]
 
 
-def test_an_async_step_does_not_overtake_an_atomic_step_with_a_slow_commit_hook():
+@pytest.mark.parametrize("hook_fails", [False, True])
+def test_a_step_that_finishes_during_the_commit_hook_of_an_atomic_step_comes_first(hook_fails):
     overtaker = Overtaker()
+
+    def hook():
+        overtaker.delay()
+        if hook_fails:
+            raise ValueError
 
     @step(atomic=True)
     def save():
-        transaction.on_commit(overtaker.delay)
+        transaction.on_commit(hook)
 
-    assert race(save.acall, overtaker.step) == [[0, 1], [0, 1]]
+    assert race(save.acall, overtaker.step) == [[1, 0], [1, 0]]
 
 
 def test_an_atomic_step_does_not_overtake_a_step_whose_commit_is_confirmed_late(monkeypatch):
     committed = threading.Event()
-    saved = threading.Event()
     confirm = Batch.confirm
 
     def confirm_late(batch):
         if any(getattr(receipt.write, "name", None) == "early" for receipt in batch.answers):
             committed.set()
-            saved.wait(LONGEST)
+            until(StepOutput.objects.filter(name="save").exists)
             time.sleep(HEAD_START)
         confirm(batch)
 
@@ -163,10 +168,9 @@ def test_an_atomic_step_does_not_overtake_a_step_whose_commit_is_confirmed_late(
     async def early():
         pass
 
-    @step(atomic=True)
+    @step(name="save", atomic=True)
     def save():
         committed.wait(LONGEST)
-        transaction.on_commit(saved.set)
 
     assert race(early, save.acall) == [[0, 1], [0, 1]]
 

@@ -234,9 +234,12 @@ def transact(
         with outside_body(context) if record else nullcontext():
             value = act()
         if record is not None:
-            is_new = write(record(value))
+            checkpoint = record(value)
+            is_new = write(checkpoint)
             if not is_new:  # An earlier try committed just before an outage.
                 raise CommittedBefore
+            if context.commit_order is not None and isinstance(checkpoint, Checkpoint):
+                context.commit_order.add_joined(context.run.id, checkpoint.step, context.using)
         elif not own_row_first:
             # What `act` has committed in another database would be repeated after a timeout.
             with short_lock_waits(None) if routing.has_several() else nullcontext():

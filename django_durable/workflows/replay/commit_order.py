@@ -58,17 +58,14 @@ class CommitOrder:
                 self._submitted[step] = None
             receipt.before_done = lambda: self._settle(step, is_recorded=receipt.answer not in (None, []))
 
-    def add_joined(self, write: Write, using: str) -> None:
-        """Track a write that was just executed in the caller's open transaction, as for an atomic step."""
-        step = get_recorded_step(write)
-        if step is None:
-            return
+    def add_joined(self, run_id: str, step: int, using: str) -> None:
+        """Track a checkpoint that was just inserted in the caller's own transaction, which is still open."""
         with self._lock:
             submitted = list(self._submitted)
         if submitted:
             # The writer may have committed some of these without having answered yet. The others will come
             # later, because this transaction has locked the run.
-            params = {"id": write.fence.workflow_id, "steps": statements.plain_array(submitted)}
+            params = {"id": run_id, "steps": statements.plain_array(submitted)}
             for (earlier,) in statements.fetch("select_recorded_steps", params, using):
                 self._settle(earlier, is_recorded=True)
         with self._lock:

@@ -477,17 +477,8 @@ class WorkflowContext:
         Inside `atomic()`, the write joins the caller's transaction. Otherwise, the function waits until the
         write has been committed separately.
         """
-
-        def execute(write: Write) -> Any:
-            if not connections[self.using].in_atomic_block:
-                return self.commit(write)
-            answer = join(write)
-            if self.commit_order is not None:
-                self.commit_order.add_joined(write, self.using)
-            return answer
-
         with self.writer.joining() as join:
-            yield execute
+            yield lambda write: join(write) if connections[self.using].in_atomic_block else self.commit(write)
 
     def await_writes(self) -> None:
         """Wait until everything that a sync workflow has recorded is committed."""

@@ -12,9 +12,10 @@ from contextlib import contextmanager
 from functools import cached_property, partial
 from typing import Any
 
+from django.db import connections
 from django.db.transaction import atomic
 
-from django_durable import exceptions
+from django_durable import compat, exceptions
 from django_durable.claims.rates import StartRequest
 from django_durable.conf import settings
 from django_durable.core.record_names import RETRIES
@@ -385,6 +386,7 @@ class AtomicStepCall(RecordedStepCall):
     """A step whose writes are committed in the same transaction as its checkpoint."""
 
     _unstorable: BaseException | None = None  # the error from serializing the result
+    _ends_after_hooks = False  # whether its end is recorded again after its on_commit() callbacks
 
     def invoke(self) -> Any:
         run = self.context.run
@@ -394,6 +396,16 @@ class AtomicStepCall(RecordedStepCall):
         except CommittedBefore:  # An earlier attempt committed, although its response was lost.
             return replayed(retry.retry_on_outage(lambda: read_step(run.id, self.number, using), using))
         return as_replayed(value, output, run.serialization)
+
+    def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
+        context = self.context
+        output = super().write_result(write, value)
+        if context.commit_order is not None:
+            # Callbacks may be slow, so the results of concurrent calls must not have to wait for them.
+            self._ends_after_hooks = bool(compat.get_commit_hooks(connections[context.using]))
+            if not self._ends_after_hooks:
+                context.commit_order.add_joined(context.run.id, self.number, context.using)
+        return output
 
     def encode(self, value: Any) -> str:
         try:
@@ -406,4 +418,10 @@ class AtomicStepCall(RecordedStepCall):
         return error is not self._unstorable
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
-        return value if error is None else super().finish(None, error)
+        if error is not None:
+            return super().finish(None, error)
+        if self._ends_after_hooks:
+            context = self.context
+            params = {"step": self.number}
+            context.commit(Change(context.fence, "update_step_ended", params, recorded_step=self.number))
+        return value
