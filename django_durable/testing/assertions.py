@@ -182,9 +182,14 @@ def _execute_to_the_end() -> None:
                 for using in draining.databases
                 if (timers := find_timers(began[using], using))
             ]
-            if not waits:
+            if waits:
+                shift(max(min(waits), 0))
+                continue
+            # A rate limit that has ended since the last claim leaves no timer, so claim once more.
+            before = draining.executions
+            draining.execute_ready()
+            if draining.executions == before:
                 return
-            shift(max(min(waits), 0))
 
 
 def _find_unsuccessful() -> list[WorkflowStatus]:

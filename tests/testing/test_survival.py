@@ -10,11 +10,12 @@ import pytest
 from django.contrib.auth.models import Group
 from django.db import transaction
 from django.db.models import F
+from django.db.models.signals import post_delete
 from django.test import TestCase, TransactionTestCase
 
 from django_durable import Fail, continue_as_new, in_batches, recv, send, sleep, step, workflow
 from django_durable.exceptions import InvalidOption
-from django_durable.models import Limit, Queue, WorkflowStatus
+from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.testing import aassert_survives, assert_survives, drain, eager, shift
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import book, echo
@@ -201,6 +202,21 @@ def test_assert_survives_executes_rate_limited_runs():
     Queue.objects.set("slow", rate_limit=1, rate_period=timedelta(hours=1))
     slow = echo.using(queue="slow")
     assert_survives(lambda: [slow.enqueue(1), slow.enqueue(2)], check=lambda runs: runs[1].result() == 2)
+
+
+def test_assert_survives_executes_a_run_whose_rate_limit_ends_just_after_the_last_claim(request):
+    def end_rate_period(**_):
+        shift(timedelta(hours=1))
+
+    # The simulated worker deletes its row when it finds nothing more to claim.
+    post_delete.connect(end_rate_period, sender=Executor)
+    request.addfinalizer(lambda: post_delete.disconnect(end_rate_period, sender=Executor))
+    Queue.objects.set("slow", rate_limit=1, rate_period=timedelta(hours=1))
+    slow = echo.using(queue="slow")
+    assert_survives(
+        lambda: [slow.enqueue(number) for number in range(3)],
+        check=lambda runs: [run.result() for run in runs] == [0, 1, 2],
+    )
 
 
 def test_assert_survives_executes_rate_limited_steps():
