@@ -10,7 +10,14 @@ from example_project.database import database
 from tests.migrations.conftest import UNSQUASHED
 from tests.releases.old_code import extract
 
-LAST_MIGRATIONS = {"0.1.0": "0006", "0.2.0": "0016", "0.3.0": "0026", "0.4.0": "0033", "0.5.0": "0035"}
+LAST_MIGRATIONS = {
+    "0.1.0": "0006",
+    "0.2.0": "0016",
+    "0.3.0": "0026",
+    "0.4.0": "0033",
+    "0.5.0": "0035",
+    "0.6.0": "0037",
+}
 MIGRATE = """
 import django
 from django.conf import settings

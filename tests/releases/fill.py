@@ -1,7 +1,7 @@
 """Make a dump of runs in every status, of schedules and of tasks, in the tables of a release.
 
 In a worktree of the release, with this folder copied into its tests, and with the oldest PostgreSQL at hand:
-DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.5.0.sql
+DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.6.0.sql
 """
 
 from __future__ import annotations
@@ -250,6 +250,45 @@ def fill_children() -> None:
     drain(QUEUE)
 
 
+def fill_pauses() -> None:
+    """A paused workflow, with one run whose message has arrived and one that has not begun."""
+    from django_durable import control, send
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases.stored_pauses import NAME, QUEUE, newsletter
+
+    Queue.objects.set(QUEUE)
+    newsletter.using(queue=QUEUE, id="paused woken").enqueue("May")
+    with freeze():
+        drain(QUEUE)
+    control.pause_workflows(NAME)
+    newsletter.using(queue=QUEUE, id="paused new").enqueue("June")
+    for run in ("paused woken", "paused new"):
+        send(run, None)
+
+
+def fill_asyncio() -> None:
+    """Waiting async runs whose histories have a timeout, a cancelled step and loops over `done`."""
+    from django_durable import send
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases.stored_asyncio import QUEUE, cancel_step, invoice, tally, time_out
+    from tests.releases.stored_features import effects
+
+    Queue.objects.set(QUEUE)
+    time_out.using(queue=QUEUE, id="timed out step").enqueue()
+    cancel_step.using(queue=QUEUE, id="cancelled step").enqueue()
+    invoice.using(queue=QUEUE, id="one done").enqueue(list("abcd"))
+    tally.using(queue=QUEUE, id="several done").enqueue(list("abcde"))
+    for voter in "bce":
+        send("several done", voter, voter)
+    with freeze():
+        for order in "ca":
+            send("one done", order, order)
+            drain(QUEUE)
+    assert {"search timed out", "search cancelled"} <= set(effects)  # Both steps had begun.
+
+
 def leave_in_flight(run: Any) -> None:
     """Kill the worker that runs it, in the middle of a step."""
     from django_durable import get_event
@@ -305,7 +344,11 @@ def main(argument: str) -> None:
 
     with override_settings(TASKS=TASKS):
         fill_schedules()
-        # This starts a worker, which would recover the run that fill() leaves in flight.
+        # These start workers, which would recover the run that fill() leaves in flight.
+        killed = subprocess.run(
+            [sys.executable, "-m", "tests.releases.celery_project", "cut_off"], check=False
+        )
+        assert killed.returncode == -signal.SIGKILL
         subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "lose"], check=True)
         fill()
     with override_settings(TASKS=TASKS, DURABLE=DURABLE):
@@ -314,6 +357,9 @@ def main(argument: str) -> None:
     fill_encrypted()
     fill_erasure()
     fill_children()
+    fill_pauses()
+    fill_asyncio()
+    subprocess.run([sys.executable, "-m", "tests.releases.tenant_project", "begin"], check=True)
     subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "begin"], check=True)
     Path(argument).write_text(dump())
 

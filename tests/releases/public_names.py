@@ -17,12 +17,24 @@ from typing import Any
 from django.core.management import get_commands
 
 MODULES = ("control", "exceptions", "signals", "testing")
-EXPORTING = ("operations", "schedules", "tasks", *(["agents"] if find_spec("pydantic_ai") else []))
+EXPORTING = ("erasure", "operations", "schedules", "tasks", "tenants")
+EXPORTING += ("agents",) if find_spec("pydantic_ai") else ()
 DOCUMENTED = {  # modules of which only these names are public
     "admin": ["RunsPanel", "batch_action", "enqueue_selection"],
+    "contrib.celery.gradual": ["Celery"],
+    "contrib.celery.results": ["Backend"],
+    "contrib.celery.transport": ["Transport"],
+    "core.run": ["Run"],
+    "core.states": ["Status"],  # Stored values name it by this path.
+    "decorators": ["Step", "Workflow"],
     "health": ["problems"],
+    "instrumentation": ["subscribe"],
+    "logs": ["JSONLines", "RunFields"],
+    "metrics": ["connect"],
+    "payloads.serializer": ["json_serializer"],
     "payloads.supported_types": ["register_codec"],
     "run_progress": ["progress_of"],
+    "tracing": ["TraceContext"],
     "views": ["HealthView", "MetricsView", "RunView"],
     "worker.in_web_server": ["BackgroundWorker", "with_worker"],
     "workflows.calls.handle": ["Handle"],
@@ -31,19 +43,28 @@ CLASSES = (  # their members are public too
     "control.QueueAtWork",
     "control.RecordedStep",
     "run_progress.RunProgress",
+    "tasks.TaskContext",
+    "testing.Clock",
     "views.HealthView",
     "views.MetricsView",
     "views.RunView",
     "worker.in_web_server.BackgroundWorker",
 )
-INTERNAL = {"child", "here", "inherits_deadline", "running", "seen", "**unknown"}
-INTERNAL |= {"as_json", "fields_by_option", "for_queue", "with_rate", "with_usage"}
+INTERNAL = {"here", "inherits_deadline", "running", "seen", "**unknown"}
+INTERNAL |= {"as_json", "fields_by_option", "with_rate", "with_usage"}
 INTERNAL |= {"db", "do_not_call_in_templates", "get", "http_method_names"}  # Django asks for these
 INTERNAL |= {"views.HealthView.may_see", "views.MetricsView.may_see"}
 INTERNAL |= {"T", "as_view", "did_you_mean", "excerpt", "is_written_call", "shown", "update", "upsert"}
-INTERNAL |= {"declared_name", "keeps_types", "row_keys"}
+INTERNAL |= {"declared_name", "keeps_types", "row_keys", "run_queues.child"}
 INTERNAL |= {"exceptions.UnknownUndo", "models.LostWorker", "models.Turn", "models.Undo"}
-WITHOUT_CONSTRUCTOR = ("Selection", "workflows.calls.handle.Handle")  # only the package creates them
+WITHOUT_CONSTRUCTOR = (  # only the package or Celery creates them
+    "Selection",
+    "contrib.celery.results.Backend",
+    "contrib.celery.transport.Transport",
+    "decorators.Step",
+    "decorators.Workflow",
+    "workflows.calls.handle.Handle",
+)
 
 
 def public_names() -> dict[str, list[str]]:
@@ -60,6 +81,7 @@ def public_names() -> dict[str, list[str]]:
         "enqueuer": function.using(),
         "handle": import_module("django_durable.control").handle("x"),
         "step": package.step(name="public")(lambda: None),
+        "json_serializer": import_module("django_durable.payloads.serializer").json_serializer,
         "models.Queue.objects": models.Queue.objects.all(),
         "models.Limit.objects": models.Limit.objects.all(),
     }
@@ -107,7 +129,8 @@ def _parameters(value: Any) -> list[str]:
         if each.kind is each.KEYWORD_ONLY and not any(name.startswith("*") for name in found):
             found.append("*")
         found.append(f"{each}".partition(":")[0].partition("=")[0].strip())
-    return [name for name in found if name not in {"self", *INTERNAL}]
+    # RecordedStep.child is public, but earlier lists omit it from the parameters.
+    return [name for name in found if name not in {"self", "child", *INTERNAL}]
 
 
 def _of_commands() -> dict[str, list[str]]:

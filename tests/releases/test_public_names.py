@@ -3,18 +3,32 @@
 from __future__ import annotations
 
 import ast
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
-from tests.releases.public_names import EXPORTING, public_names
+from tests.meta.tree import ROOT
+from tests.releases.public_names import EXPORTING
 
 HERE = Path(__file__).parent
 
 
+def parse(names: str) -> dict[str, list[str]]:
+    return {path: parameters for path, *parameters in map(str.split, names.splitlines())}
+
+
+@pytest.fixture(scope="module")
+def now() -> dict[str, list[str]]:
+    """Today's names, from another process: importing Celery's backend would add its models to this one."""
+    command = [sys.executable, "-m", "tests.releases.public_names"]
+    return parse(subprocess.check_output(command, cwd=ROOT, text=True))
+
+
 @pytest.fixture(params=sorted(HERE.glob("names-*.txt")), ids=lambda path: path.stem)
 def released(request) -> dict[str, list[str]]:
-    return {path: parameters for path, *parameters in map(str.split, request.param.read_text().splitlines())}
+    return parse(request.param.read_text())
 
 
 def takes(now: list[str], before: list[str]) -> bool:
@@ -30,8 +44,7 @@ def name_to_use(path: str, parameters: list[str]) -> str:
     return first if is_argument else last
 
 
-def test_every_released_public_name_exists_and_accepts_its_original_arguments(released):
-    now = public_names()
+def test_every_released_public_name_exists_and_accepts_its_original_arguments(released, now):
     installed = [path for path in released if "agents" in EXPORTING or not path.startswith("agents.")]
     assert [path for path in installed if path not in now or not takes(now[path], released[path])] == []
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import logging
 from collections import Counter
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
@@ -20,7 +21,14 @@ from django_durable.models import Limit, Queue, Schedule
 from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from django_durable.testing import drain, shift
-from tests.releases import stored_children, stored_encrypted, stored_erasure, stored_rows
+from tests.releases import (
+    stored_asyncio,
+    stored_children,
+    stored_encrypted,
+    stored_erasure,
+    stored_pauses,
+    stored_rows,
+)
 from tests.releases import stored_features as features
 from tests.releases.celery_project.scenario import check_finished, play
 from tests.releases.dumps import DUMPS, new_database, restored
@@ -50,6 +58,7 @@ since_0_2 = pytest.mark.parametrize("migrated", DUMPS[1:], indirect=True, ids=la
 since_0_3 = pytest.mark.parametrize("migrated", DUMPS[2:], indirect=True, ids=lambda path: path.stem)
 since_0_4 = pytest.mark.parametrize("migrated", DUMPS[3:], indirect=True, ids=lambda path: path.stem)
 since_0_5 = pytest.mark.parametrize("migrated", DUMPS[4:], indirect=True, ids=lambda path: path.stem)
+since_0_6 = pytest.mark.parametrize("migrated", DUMPS[5:], indirect=True, ids=lambda path: path.stem)
 
 
 @pytest.fixture(scope="module", params=DUMPS, ids=lambda path: path.stem)
@@ -203,7 +212,8 @@ def test_stored_runs_break_no_invariant_before_or_after_they_continue():
 def test_the_history_of_each_unfinished_run_matches_its_code(settings):
     settings.DURABLE = stored_encrypted.DURABLE
     rows = control.list_workflows(status=["WAITING", "DELAYED"], limit=None)
-    runs = [row.id for row in rows if row.queue != "celery"]  # Those belong to another project.
+    other_projects = ("celery", "celery-payments", "tenants")
+    runs = [row.id for row in rows if row.queue not in other_projects]
     assert {run: divergence for run in runs if (divergence := control.replay(run).divergence)} == {}
 
 
@@ -379,3 +389,76 @@ def test_a_stored_async_parent_collects_its_remaining_children(effects):
         drain(stored_children.QUEUE)
     assert retrieve("async parent").result_now == ["end a", "end b", "end c", ["end d", "end e"]]
     assert effects == ["end c", "end e", "end a"]
+
+
+@since_0_6
+def test_the_runs_of_a_workflow_that_an_earlier_release_paused_wait_until_it_is_resumed(effects):
+    drain(stored_pauses.QUEUE)
+    assert (statuses("paused woken", "paused new"), effects) == (["WAITING", "ENQUEUED"], [])
+
+    assert control.unpause_workflows(stored_pauses.NAME)
+    drain(stored_pauses.QUEUE)
+
+    assert [retrieve(run).result_now for run in ("paused woken", "paused new")] == ["mail May", "mail June"]
+    assert sorted(effects) == ["mail June", "mail May", "write June"]
+
+
+@pytest.fixture(params=["drain", "worker"])
+def continue_async(request, caplog):
+    """Send a message to a waiting async run, and execute it. Its replay must not log a warning."""
+
+    def continue_async(run, message, topic=None):
+        assert retrieve(run).status == "WAITING"
+        send(run, message, topic)
+        if request.param == "drain":
+            drain(stored_asyncio.QUEUE)
+        else:
+            call_command("run_queues", "--burst", "--no-scheduler", f"--queue={stored_asyncio.QUEUE}", "-v0")
+        warnings = [each.getMessage() for each in caplog.records if each.levelno >= logging.WARNING]
+        assert [warning for warning in warnings if run in warning] == []
+
+    return continue_async
+
+
+@since_0_6
+@pytest.mark.parametrize(("run", "outcome"), [("timed out step", "fall back"), ("cancelled step", "give up")])
+def test_a_step_that_asyncio_interrupted_in_a_stored_run_is_not_called_again(
+    effects, continue_async, run, outcome
+):
+    continue_async(run, "yes")
+    assert retrieve(run).result_now == [outcome, "answer yes"]
+    assert effects == ["answer yes"]
+
+
+@since_0_6
+def test_a_stored_loop_over_done_tasks_keeps_the_order_in_which_they_finished(effects, continue_async):
+    for order in "db":
+        continue_async("one done", order, order)
+    assert retrieve("one done").result_now == ["invoice c", "invoice a", "invoice d", "invoice b"]
+    assert effects == ["invoice d", "invoice b"]
+
+
+@since_0_6
+def test_a_stored_loop_over_several_done_tasks_handles_each_once(effects, continue_async):
+    for voter in "da":
+        continue_async("several done", voter, voter)
+    receipts = [f"receipt {number}" for number in range(1, 6)]
+    assert retrieve("several done").result_now == [list("abcde"), receipts]
+    assert effects == receipts[3:]
+
+
+@since_0_6
+def test_a_stored_celery_task_is_neither_repeated_if_it_runs_at_most_once_nor_started_while_on_hold():
+    control.unpause("celery-payments")
+    shift(HOUR)
+    outcomes = [["FAILURE", "WorkerLostError"], ["SUCCESS", "not begun"]]
+    assert json.loads(play("recover")) == {"outcomes": [*outcomes, ["PENDING", None]], "calls": ["not begun"]}
+
+    assert Limit.objects.lift("celery:stored.remind")
+    assert json.loads(play("recover")) == {"outcomes": [*outcomes, ["SUCCESS", "held"]], "calls": ["held"]}
+
+
+@since_0_6
+def test_stored_runs_of_tenants_continue_in_their_schemas_or_fail_if_those_are_gone():
+    outcomes = json.loads(play("finish", project="tenant_project"))
+    assert outcomes == {"acme": ["acme", "acme"], "gone": "TenantNotFound"}

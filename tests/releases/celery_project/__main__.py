@@ -1,6 +1,7 @@
 """`begin` leaves Celery tasks half done. `finish` completes them, and prints what happened as JSON.
 
-`lose` and `redeliver` do the same for a task whose process is killed.
+`lose` and `redeliver` do the same for a task whose process is killed, and `cut_off` and `recover`
+for tasks that run at most once or are on hold.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from django.core.management import call_command
 from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 
+from tests.releases.celery_project.at_most_once import cut_off, recover
 from tests.releases.celery_project.redelivery import lose, redeliver
 from tests.releases.celery_project.tasks import app, append, append_on_retry, calls, decline
 
@@ -66,4 +68,5 @@ if __name__ == "__main__":
     # The command `migrate` would also delete the stored schedules, which this project doesn't declare.
     executor = MigrationExecutor(connection)
     executor.migrate(executor.loader.graph.leaf_nodes())
-    {"begin": begin, "finish": finish, "lose": lose, "redeliver": redeliver}[sys.argv[1]]()
+    commands = {each.__name__: each for each in (begin, finish, lose, redeliver, cut_off, recover)}
+    commands[sys.argv[1]]()

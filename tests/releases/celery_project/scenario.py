@@ -13,9 +13,9 @@ from tests.lifecycle.workers import database_url
 from tests.meta.tree import ROOT
 
 
-def play(half, folder=ROOT):
-    """Run a command of `__main__.py` with the release in this folder, and return the output."""
-    command = [sys.executable, "-m", "tests.releases.celery_project", half]
+def play(half, folder=ROOT, project="celery_project"):
+    """Run a command of a project's `__main__.py` with the release in this folder, and return the output."""
+    command = [sys.executable, "-m", f"tests.releases.{project}", half]
     environment = os.environ | {
         "DATABASE_URL": database_url(),
         "PYTHONPATH": os.pathsep.join([str(folder), str(ROOT)]),

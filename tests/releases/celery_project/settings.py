@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import environ
 
-from tests.releases.celery_project import redelivery, tasks  # noqa: F401 (the Celery app and its tasks)
+from tests.releases.celery_project import at_most_once, redelivery, tasks  # noqa: F401 (the app's tasks)
 
 DATABASES = {"default": environ.Env().db("DATABASE_URL")}
 INSTALLED_APPS = ["django_durable", "django_durable.contrib.celery"]
