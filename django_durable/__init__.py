@@ -13,7 +13,7 @@ from django_durable.payloads.model_references import Selection
 from django_durable.related import Runs
 from django_durable.schedules.declare import schedule
 
-__version__ = "0.6.0"
+__version__ = "0.7.0"
 
 old_paths.register()
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import logging
 
-RELEASES = {1: "0.1.0", 2: "0.2.0", 3: "0.3.0", 4: "0.4.0", 5: "0.5.0", 6: "0.6.0"}
+RELEASES = {1: "0.1.0", 2: "0.2.0", 3: "0.3.0", 4: "0.4.0", 5: "0.5.0", 6: "0.6.0", 7: "0.7.0"}
 OLDEST_COMPATIBLE = 2  # Older workers misread ordinary records, so they cannot run alongside this release.
 INCOMPATIBLE = (
     "Worker %r runs django_durable %s, which misreads what later releases record, so it may repeat atomic "

@@ -19,7 +19,7 @@ COMMITS = {
     "0.5.0": "dae18aac",
     "0.6.0": "28085ea0",
 }
-PREVIOUS = "0.5.0"
+PREVIOUS = "0.6.0"
 
 
 def extract(folder: Path, release: str = PREVIOUS) -> Path:
