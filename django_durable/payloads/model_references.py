@@ -4,36 +4,50 @@ An instance is stored as its model label, primary key and database alias. It is 
 which fetches the current row on first access. Attribute access cannot be awaited, so code on an event loop
 cannot run that query. For such code, the row is fetched when the payload is decoded.
 
-In a run, a reference still knows its primary key after the row has been deleted.
+In a run, a reference knows its primary key without a query, and even after the row has been deleted.
 """
 
 from __future__ import annotations
 
 import pickle
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, nullcontext
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import contextmanager, nullcontext, suppress
 from contextvars import ContextVar
+from copy import deepcopy
 from dataclasses import dataclass
 from functools import partial
 from io import BytesIO
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import TYPE_CHECKING, Any, NoReturn, Protocol
 
 from django.core.exceptions import ValidationError
-from django.db import ProgrammingError, connections, models, transaction
+from django.db import DEFAULT_DB_ALIAS, ProgrammingError, connections, models, router, transaction
+from django.db.models.base import ModelState
 from django.utils.functional import Promise, SimpleLazyObject, empty
 from django.utils.safestring import SafeString, mark_safe
 
 from django_durable.exceptions import PayloadUnreadable, ReferenceLost
+from django_durable.payloads.baselines import Baseline, copy_values, get_baseline, mark_unsaved, set_baseline
 from django_durable.payloads.model_labels import get_model
 from django_durable.payloads.supported_types import Codec, add_codec
 
 INSTANCE_TAG, REFERENCE_TAG = "model", "model.lazy"
 MARK = '"model'  # The tag of every model reference starts with this, even inside a recorded error.
 SELECTION = "durable.selection:"  # the prefix of the streams that hold the keys of selections
+WITHOUT_ROW = ("pk", "__class__", "_meta")  # the attributes that are the same whatever the row holds
 
 _pending: ContextVar[list[Reference] | None] = ContextVar("durable_late_values", default=None)
 is_in_run: ContextVar[bool] = ContextVar("durable_references_in_run", default=False)
+
+
+class InstanceLender(Protocol):
+    """The current attempt of a step, as lazy instances see it. See `workflows.instances.lending`."""
+
+    def lend(self, instance: models.Model, *, is_fresh: bool = False) -> models.Model: ...
+    def load(self, instance: models.Model) -> None: ...
+
+
+lender_here: ContextVar[InstanceLender | None] = ContextVar("durable_lender", default=None)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -94,16 +108,53 @@ class Reference(Lazy):
         super().__init__(lambda: _fetch(label, key, using))
         self.__dict__.update(_reference=(label, key, using), _keeps_key=keeps_key)
 
+    @property
+    def _wrapped(self) -> Any:
+        instance = self.__dict__["_wrapped"]
+        lender = lender_here.get()
+        return instance if instance is empty or lender is None else lender.lend(instance)
+
+    def _setup(self) -> None:
+        self.receive_row(self._setupfunc())
+
     def __getattr__(self, name: str) -> Any:
+        if self._keeps_key and get_loaded(self) is None and name in (key := self._get_key()):
+            return key[name]
         try:
-            return super().__getattr__(name)
+            instance = self._get_instance(name)
         except ReferenceLost:
-            label, key, using = self._reference
+            label, _, using = self._reference
             model = get_model(label, using)
-            known = {"__class__": model, "_meta": model._meta, **_name_key(model, key)}
+            known = {"__class__": model, "_meta": model._meta}
             if self._keeps_key and name in known:
                 return known[name]
             raise
+        return getattr(instance, name)
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        if name == "_wrapped":
+            super().__setattr__(name, value)
+            return
+        instance = self._get_instance(name)
+        setattr(instance, name, value)
+        mark_unsaved(instance, name)
+
+    def _get_key(self) -> dict[str, Any]:
+        label, key, using = self._reference
+        try:
+            return _name_key(get_model(label, using), key)
+        except (TypeError, ValueError, ValidationError):  # Fetching the row raises a better error.
+            return {}
+
+    def _get_instance(self, attribute: str) -> models.Model:
+        """Return the wrapped instance, with a current row if this attribute may depend on the row."""
+        if get_loaded(self) is None:
+            self._setup()
+        instance: models.Model = self._wrapped
+        lender = lender_here.get()
+        if lender is not None and attribute not in (*WITHOUT_ROW, *list_key_names(type(instance))):
+            lender.load(instance)
+        return instance
 
     # isinstance(), comparisons, conditions and sets need only the model and the primary key.
 
@@ -132,6 +183,18 @@ class Reference(Lazy):
         except ReferenceLost:
             return hash(self.pk)
 
+    def receive_row(self, row: models.Model | None) -> None:
+        """Wrap an instance that has just been fetched. If there is none, raise ReferenceLost on first use."""
+        if row is None:
+            label, key, _ = self._reference
+            self.__dict__["_setupfunc"] = partial(_reraise, ReferenceLost(label, key))
+        elif get_loaded(self) is None:  # A concurrent step may have been quicker.
+            baseline = get_baseline(row._state) or Baseline({})
+            set_baseline(row._state, Baseline(copy_values(row, vars(row)), baseline.tenants, keeps_key=True))
+            if (lender := lender_here.get()) is not None:
+                lender.lend(row, is_fresh=True)
+            self.__dict__["_wrapped"] = row
+
     def look_up(self) -> None:
         """Fetch the row now. If it or its model is missing, defer the error until the instance is used."""
         try:
@@ -157,7 +220,9 @@ def find_missing(references: Sequence[Reference]) -> list[int]:
             tables[label, using][position] = key
     missing: list[int] = []
     for (label, using), keys in tables.items():
-        rows = get_model(label, using)._base_manager.using(using)
+        model = get_model(label, using)
+        using = find_primary(model, using)
+        rows = model._base_manager.using(using)
         try:
             keys = {position: _name_key(rows.model, key)["pk"] for position, key in keys.items()}
             with transaction.atomic(using) if connections[using].in_atomic_block else nullcontext():
@@ -175,21 +240,18 @@ def get_unfetched(value: Any) -> tuple[str, Any, str] | None:
     return value._reference if is_unfetched else None
 
 
+def get_loaded(reference: Reference) -> models.Model | None:
+    """Return the instance behind a lazy one, or None if its row hasn't been fetched."""
+    instance = reference.__dict__["_wrapped"]
+    return None if instance is empty else instance
+
+
 def get_stored(value: Any) -> tuple[str, Any, str] | None:
     """Return (model label, primary key, database) for an unloaded or deleted lazy instance, else None."""
     # delete() clears the instance's primary key, but the reference still has it.
     if type(value) is Reference and (get_unfetched(value) or (value.pk is None and not value._state.adding)):
         return value._reference
     return None
-
-
-def restore_keys(args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
-    """Restore the primary keys that a step cleared by calling `delete()` on its lazy model instances."""
-    # A replay skips the step, so the keys stay set. The first execution must see the same values.
-    for value in (*args, *kwargs.values()):
-        if get_unfetched(value) is None and (stored := get_stored(value)) is not None:
-            for name, part in _name_key(value._meta.model, stored[1]).items():
-                setattr(value, name, part)
 
 
 class ReferencePickler(pickle.Pickler):
@@ -202,6 +264,8 @@ class ReferencePickler(pickle.Pickler):
         return file.getvalue()
 
     def reducer_override(self, value: Any) -> Any:
+        if type(value) is Baseline:
+            return value.reduce_whole()
         reference = get_stored(value)
         return NotImplemented if reference is None else (_create_reference, (*reference, value._keeps_key))
 
@@ -260,11 +324,77 @@ def _name_key(model: type[models.Model], key: Any) -> dict[str, Any]:
     return dict.fromkeys(["pk", *names], fields[0].to_python(key))
 
 
+def list_key_names(model: type[models.Model]) -> list[str]:
+    """Return the attributes of an instance that hold its primary key, or a part of it."""
+    return [field.attname for each in list_key_owners(model) for field in each._meta.pk_fields]
+
+
 def list_key_owners(model: type[models.Model]) -> list[type[models.Model]]:
     """Return the concrete model, followed by the ancestors whose primary key it inherits."""
     model = model._meta.concrete_model or model
     parent = next((parent for parent, link in model._meta.parents.items() if link is model._meta.pk), None)
     return [model, *(list_key_owners(parent) if parent else ())]
+
+
+def find_primary(model: type[models.Model], using: str | None, row: Any = None) -> str:
+    """Return the database alias that takes writes for a row read from `using`, which may be a replica."""
+    model = model._meta.concrete_model or model
+    if using is not None and (row is None or get_unfetched(row) is not None):
+        row = _UnloadedRow(model, using, row)
+    hints = {} if row is None else {"instance": row}
+    with suppress(ReferenceLost):
+        for each in router.routers:
+            if hasattr(each, "db_for_write") and (alias := each.db_for_write(model, **hints)):
+                return str(alias)
+    return using or DEFAULT_DB_ALIAS
+
+
+class _UnloadedRow:
+    """A placeholder for a model instance, passed to database routers to avoid fetching the real row."""
+
+    def __init__(self, model: type[models.Model], using: str, reference: models.Model | None) -> None:
+        self._meta, self._state, self._reference = model._meta, ModelState(), reference
+        # Most routers read only `_state.db`.
+        self._state.db, self._state.adding = using, False
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> type[Any]:
+        return self._meta.model
+
+    def __getattr__(self, name: str) -> Any:
+        if not hasattr(self._meta.model, name):
+            raise AttributeError(name)
+        if self._reference is None:
+            raise ReferenceLost(self._meta.label, None)
+        return getattr(self._reference, name)
+
+
+def fetch_rows(
+    model: type[models.Model], keys: Sequence[Any], using: str, deferred: Collection[str] = ()
+) -> list[models.Model | None]:
+    """Return a new instance for each primary key, or None if there is no such row.
+
+    The rows come from the database that takes their writes, even if `using` is a replica.
+    """
+    label = model._meta.label
+    rows = model._base_manager.using(find_primary(model, using))
+    rows = rows.defer(*deferred) if deferred else rows
+    try:
+        rows = rows.filter(pk=keys[0]) if len(keys) == 1 else rows.filter(pk__in=keys)
+    except (TypeError, ValueError, ValidationError):
+        raise PayloadUnreadable(f"the primary key of {label} has another type than the stored one") from None
+    try:
+        found = {row.pk: row for row in rows.order_by()}
+    except ProgrammingError as error:
+        if not is_in_run.get():
+            raise
+        # During a deploy, a migration renames a table or a column before or after the workers restart.
+        raise PayloadUnreadable(f"the table of {label} does not fit its model") from error
+    if len(keys) == 1:
+        return [next(iter(found.values()), None)]
+    unused = found.copy()
+    keys = [_name_key(model, key)["pk"] for key in keys]
+    return [unused.pop(key) if key in unused else deepcopy(found.get(key)) for key in keys]
 
 
 def _reraise(error: Exception) -> NoReturn:
@@ -273,16 +403,8 @@ def _reraise(error: Exception) -> NoReturn:
 
 def _fetch(label: str, key: Any, using: str) -> models.Model:
     model = get_model(label, using)
-    try:
-        rows = model._base_manager.using(using).filter(pk=key)
-    except (TypeError, ValueError, ValidationError):
-        raise PayloadUnreadable(f"the primary key of {label} has another type than the stored one") from None
-    try:
-        return rows.get()
-    except models.ObjectDoesNotExist as missing:
+    [row] = fetch_rows(model, [key], using)
+    if row is None:
+        missing = model.DoesNotExist(f"{label} matching query does not exist.")  # type: ignore[attr-defined]
         raise ReferenceLost(label, key) from missing
-    except ProgrammingError as error:
-        if not is_in_run.get():
-            raise
-        # During a deploy, a migration renames a table or a column before or after the workers restart.
-        raise PayloadUnreadable(f"the table of {label} does not fit its model") from error
+    return row

@@ -20,16 +20,15 @@ from typing import Any
 
 from django.conf import settings
 from django.core.exceptions import ValidationError
-from django.db import DEFAULT_DB_ALIAS, connections, router
+from django.db import DEFAULT_DB_ALIAS, connections
 from django.db.models import DecimalField, Field, ForeignKey, Func, Model, OuterRef, TextField
-from django.db.models.base import ModelState
 from django.utils.duration import duration_microseconds
 from django.utils.timezone import get_default_timezone, is_aware, make_aware
 
 from django_durable.core.validators import invalid
 from django_durable.exceptions import ReferenceLost, UnknownModel
 from django_durable.payloads.model_labels import find_model, list_labels
-from django_durable.payloads.model_references import get_stored, get_unfetched, list_key_owners
+from django_durable.payloads.model_references import find_primary, get_stored, get_unfetched, list_key_owners
 
 KEY = re.compile(r"([\w@ /-]*/)?(?P<label>\w+\.\w+):(?P<pk>[^\0\ud800-\udfff]*)")
 EXPECTED = 'a saved model instance or a key such as "shop.order:7", or a list of them'
@@ -109,39 +108,6 @@ def iter_subclasses(model: type[Model]) -> Iterator[type[Model]]:
     yield model
     for subclass in model.__subclasses__():
         yield from iter_subclasses(subclass)
-
-
-def find_primary(model: type[Model], using: str | None, row: Any = None) -> str:
-    """Return the database alias that takes writes for a row read from `using`, which may be a replica."""
-    model = model._meta.concrete_model or model
-    if using is not None and (row is None or get_unfetched(row) is not None):
-        row = _UnloadedRow(model, using, row)
-    hints = {} if row is None else {"instance": row}
-    with suppress(ReferenceLost):
-        for each in router.routers:
-            if hasattr(each, "db_for_write") and (alias := each.db_for_write(model, **hints)):
-                return str(alias)
-    return using or DEFAULT_DB_ALIAS
-
-
-class _UnloadedRow:
-    """A placeholder for a model instance, passed to database routers to avoid fetching the real row."""
-
-    def __init__(self, model: type[Model], using: str, reference: Model | None) -> None:
-        self._meta, self._state, self._reference = model._meta, ModelState(), reference
-        # Most routers read only `_state.db`.
-        self._state.db, self._state.adding = using, False
-
-    @property  # type: ignore[misc]
-    def __class__(self) -> type[Any]:
-        return self._meta.model
-
-    def __getattr__(self, name: str) -> Any:
-        if not hasattr(self._meta.model, name):
-            raise AttributeError(name)
-        if self._reference is None:
-            raise ReferenceLost(self._meta.label, None)
-        return getattr(self._reference, name)
 
 
 def parse_row_key(key: str) -> tuple[type[Model], str] | None:

@@ -22,8 +22,7 @@ from django.utils.crypto import salted_hmac
 
 from django_durable.payloads import serializer
 from django_durable.payloads.model_labels import find_model, list_labels
-from django_durable.payloads.model_references import INSTANCE_TAG, REFERENCE_TAG
-from django_durable.payloads.row_keys import find_primary
+from django_durable.payloads.model_references import INSTANCE_TAG, REFERENCE_TAG, find_primary
 from django_durable.payloads.values import DATA, MARK, flat_call_to_json
 from django_durable.registry import Call, workflows
 

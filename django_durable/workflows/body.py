@@ -26,6 +26,7 @@ from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.headers import restored
 from django_durable.workflows.calls.handle import decode_arguments
 from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.instances.tracking import tracking_instances
 from django_durable.workflows.lost_rows import mark_lost_rows
 from django_durable.workflows.runtime import hosting, threads
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
@@ -58,7 +59,7 @@ class Body:
         context = self.context
         run = self.context.run
         thread_id = threading.get_ident()
-        with self, running_workflow(context), restored(run.headers, run.id):
+        with self, running_workflow(context), tracking_instances(), restored(run.headers, run.id):
             args, kwargs = self._decode()  # This needs the context: arguments may refer to a tenant's rows.
             sync_bodies[thread_id] = run
             hosting.show_left_loop()
@@ -83,7 +84,7 @@ class Body:
         """Call an async workflow on the running loop and return its result."""
         context = self.context
         run = self.context.run
-        with self, running_workflow(context), restored(run.headers, run.id):
+        with self, running_workflow(context), tracking_instances(), restored(run.headers, run.id):
             is_plain = serializer.is_plain_text(run.input, run.serialization)
             may_query = not is_plain or required_schema.get() is not None
             args, kwargs = await threads.in_thread(self._decode) if may_query else self._decode()

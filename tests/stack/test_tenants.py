@@ -145,6 +145,20 @@ def sync_task():
 async def async_task():
     return await read_in_every_way()
 
+@step
+def text_of(note):
+    return note.text
+
+@step
+async def atext_of(note):
+    return note.text
+
+@workflow
+def reads_in_another_schema(note, schema):
+    texts = [text_of(note)]
+    with schema_context(schema):
+        return [*texts, text_of(note), atext_of(note), read()]
+
 @workflow
 def sync_child():
     return plain()
@@ -285,6 +299,18 @@ report([(schema, run.result(timeout=0)) for schema, run in runs])
     assert len(results) == 15
     for schema, seen in results:
         assert set(seen) == {schema}, seen
+
+
+@pytest.mark.parametrize("execute", ["worker", "drain"])
+def test_an_instance_is_reloaded_from_the_schema_of_its_first_load(shop, execute):
+    first, second, _ = SCHEMAS
+    source = f"""
+with schema_context({first!r}):
+    run = reads_in_another_schema.enqueue(Note.objects.get(), {second!r})
+{execute}()
+report(run.result(timeout=0))
+"""
+    assert run(shop, source) == [first, first, first, second]
 
 
 def test_deleting_a_row_cancels_only_the_runs_of_its_tenant(shop):

@@ -11,6 +11,7 @@ from django.contrib.auth.models import Group
 from django_durable import sleep, step
 from django_durable.tasks import task
 from tests.testapp.lifecycle_workflows import pass_gate, trace
+from tests.testapp.models import Account
 
 calls: list[Any] = []
 
@@ -104,3 +105,21 @@ def edit_and_reindex(context, policy):
     if context.attempt == 1:
         raise ConnectionError
     sleep(60)
+
+
+@step
+def set_balances(balance: int) -> None:
+    Account.objects.update(balance=balance)
+
+
+@step
+def read_account(account: Account) -> list[Any]:
+    return [account.balance, account.name]
+
+
+@task
+def read_changed_account(account_id: int) -> list[Any]:
+    account = Account.objects.get(pk=account_id)
+    account.name = "unsaved"
+    set_balances(7)
+    return read_account(account)

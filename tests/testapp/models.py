@@ -7,6 +7,7 @@ from contextlib import closing
 from uuid import uuid4
 
 from django.db import connections, models
+from django.utils.functional import cached_property
 
 from django_durable import Runs
 from django_durable.database.statements import ClockTimestamp
@@ -79,3 +80,31 @@ class Place(models.Model):
 
 class Restaurant(Place):
     """Inherits from a model that has a table of its own."""
+
+
+class Wallet(models.Model):
+    """The fields of rows that are passed to steps, which read and change them."""
+
+    run_id = models.TextField(db_index=True, default="")
+    name = models.TextField(default="")
+    balance = models.IntegerField(default=0)
+    visits = models.IntegerField(default=0)
+    notes = models.JSONField(default=list)
+
+    class Meta:
+        abstract = True
+
+    def __str__(self) -> str:
+        return f"{self.name}: balance={self.balance} visits={self.visits} notes={self.notes}"
+
+    @cached_property
+    def double(self) -> int:
+        return self.balance * 2
+
+
+class Owner(Wallet):
+    pass
+
+
+class Account(Wallet):
+    owner = models.ForeignKey(Owner, models.CASCADE)

@@ -34,6 +34,7 @@ from django_durable.payloads import serializer
 from django_durable.payloads.model_references import ReferencePickler
 from django_durable.registry import REUSE, Limits, StepDeclaration
 from django_durable.workflows.faults import Fault, blame_process, report_outage
+from django_durable.workflows.instances.lending import call_with_instances
 from django_durable.workflows.processes import fork_server
 from django_durable.workflows.processes.channel import (
     ChannelMessage,
@@ -70,7 +71,7 @@ def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str
     """Call the step in a task process, and return its value or raise its error."""
     if _runs_in_place(step):
         with convert_soft_timeout("step", step.name, step.soft_timeout):
-            return step.function(*args, **kwargs)
+            return call_with_instances(step.function, args, kwargs)
     return call_in_process(_build_target(step), args, kwargs)
 
 

@@ -52,6 +52,8 @@ from django_durable.payloads.model_references import (
 )
 from django_durable.signals import process_started, process_stopping
 from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.instances.lending import call_with_instances
+from django_durable.workflows.instances.tracking import tracking_instances
 from django_durable.workflows.processes.channel import (
     ChannelMessage,
     Environment,
@@ -110,7 +112,7 @@ def bind_step(module: str, qualname: str, args: tuple[Any, ...], kwargs: dict[st
         function = attrgetter(f"{qualname}.declaration.function")(sys.modules[module])
     except AttributeError:
         raise StepNotLoaded(qualname, NOT_IN_MODULE.format(module)) from None
-    return partial(function, *args, **kwargs)
+    return partial(call_with_instances, function, args, kwargs)
 
 
 # This is built in advance, while memory is still available.
@@ -412,6 +414,7 @@ def _call_in_context(
             stack.enter_context(running_workflow(context))
             token = is_in_run.set(True)
             stack.callback(is_in_run.reset, token)
+            stack.enter_context(tracking_instances())
             stack.enter_context(restored(run.headers, run.id))
         # The caller's tenant and span may differ from those with which the run began.
         tenants.activate(call.tenants)

@@ -32,6 +32,7 @@ from django_durable.core.header_keys import SHIFTED_HEADER
 from django_durable.core.record_names import ENQUEUES
 from django_durable.core.run import Run
 from django_durable.registry import workflows
+from django_durable.workflows.instances.tracking import note_statement
 from django_durable.workflows.replay.branches import list_awaits
 from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.runtime.context import (
@@ -148,6 +149,8 @@ def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
         context.await_children()  # The query may look for a run that the body has just started.
         if isinstance(sql, str) and (query := QUERY.match(sql)):
             _warn_about_query(context, is_write=bool(query["write"]))
+    elif isinstance(sql, str):
+        note_statement(sql)
     return execute(sql, *rest)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable
+from contextlib import nullcontext
 from functools import partial
 from typing import Any
 from uuid import uuid4
@@ -15,8 +16,8 @@ from django_durable.database import routing
 from django_durable.database.retry import after_attempt
 from django_durable.exceptions import ControlFlow, Snooze, StepRetriesExhausted, StepTimeout
 from django_durable.instrumentation import Span, report
-from django_durable.payloads.model_references import restore_keys
-from django_durable.registry import KEY, StepDeclaration
+from django_durable.registry import KEY, Call, StepDeclaration
+from django_durable.workflows.instances.lending import Lender
 from django_durable.workflows.processes.isolated import acall_isolated, call_isolated
 from django_durable.workflows.replay.records import AwaitAttempt, Operation, Pause, Raised
 from django_durable.workflows.runtime import hosting
@@ -35,11 +36,6 @@ class StepCall:
     def __init__(self, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
         self.step = step
         self.arguments = args, kwargs
-        self.function = (
-            partial(call_isolated, step, args, kwargs)
-            if step.isolated
-            else partial(hosting.call_project_code, step.function, *args, **kwargs)
-        )
         self.failures = 0
         self.errors: list[BaseException] = []
         self._started = time.monotonic()
@@ -78,7 +74,6 @@ class StepCall:
                 value, error = yield AwaitAttempt(self.attempt_async)
             else:
                 value, error = self.attempt()
-            restore_keys(*self.arguments)
             if error is None:
                 return self.finish(value, None)
             is_repeated = yield from self.recover(error)
@@ -127,7 +122,10 @@ class StepCall:
         postponed: list[Callable[[], None]] = []
         token = after_attempt.set(postponed)
         try:
-            return self.invoke(), None
+            if self.step.isolated:  # Its instances are lent where its function is called.
+                return self.invoke(partial(call_isolated, self.step, *self.arguments)), None
+            with Lender(is_async=False) as lender:
+                return self.invoke(self.bind(lender.lend_arguments(self.arguments))), None
         except Snooze as snooze:
             return None, snooze
         except ControlFlow:
@@ -146,10 +144,11 @@ class StepCall:
             with running_step(self.build_context(limit)):
                 if step.isolated:
                     return await acall_isolated(step, *self.arguments), None
-                if limit is None:
-                    return await self.function(), None
-                async with limit:
-                    return await self.function(), None
+                with Lender(is_async=True) as lender:
+                    function = self.bind(lender.lend_arguments(self.arguments))
+                    async with limit or nullcontext():
+                        await lender.load_in_advance(is_thread_busy=self.is_thread_busy)
+                        return await function(), None
         except Snooze as snooze:
             return None, snooze
         except ControlFlow:
@@ -162,13 +161,23 @@ class StepCall:
                 raise
             return None, error
 
-    def invoke(self) -> Any:
+    @property
+    def is_thread_busy(self) -> bool:
+        """Whether a query of this async step would have to wait for a concurrent sync step."""
+        return False
+
+    def bind(self, arguments: Call) -> Callable[[], Any]:
+        """Return a function that calls the step's function with these arguments."""
+        args, kwargs = arguments
+        return partial(hosting.call_project_code, self.step.function, *args, **kwargs)
+
+    def invoke(self, function: Callable[[], Any]) -> Any:
         """Call a sync step's function once."""
         if self.step.atomic:
             with atomic(routing.current_unchecked()), running_step(self.build_context()):
-                return self.function()
+                return function()
         with running_step(self.build_context()):
-            return self.function()
+            return function()
 
     def get_position(self) -> tuple[str | None, int | None]:
         """Return (run id, step number) for a recorded call, or (None, None) for an unrecorded one."""

@@ -30,7 +30,7 @@ from django_durable.exceptions import DeadlinePassed, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models import Queue
 from django_durable.payloads.model_references import Selection
-from django_durable.registry import KEY, StepDeclaration
+from django_durable.registry import KEY, Call, StepDeclaration
 from django_durable.runs.checkpoints import Cursor, StepNumber
 from django_durable.runs.writes import Change, Evidence, Write
 from django_durable.workflows.calls.base import add_headers, outside_body, record_result
@@ -245,10 +245,9 @@ class BatchCall(RecordedStepCall):
                 **kwargs,
                 KEY: f"{records.idempotency_key(loop.context.run, loop.number, step.name)}-{digest}",
             }
-        batch = filter_by_keys(loop.rows.queryset, keys)
-        super().__init__(loop.context, loop.number, step, (*args, batch), kwargs)
-        # Each attempt gets a copy, because the one before may have cached and changed instances.
-        self.function = partial(lambda: step.function(*args, batch.all(), **kwargs))
+        super().__init__(
+            loop.context, loop.number, step, (*args, filter_by_keys(loop.rows.queryset, keys)), kwargs
+        )
         self.loop = loop
         self.cursor = cursor
         self._reading_time = time.monotonic() - loop.began
@@ -257,10 +256,15 @@ class BatchCall(RecordedStepCall):
         self.loop.began = time.monotonic() - self._reading_time  # The wait for this attempt was not work.
         return super().build_context(limit)
 
-    def invoke(self) -> Any:
+    def bind(self, arguments: Call) -> Callable[[], Any]:
+        (*args, batch), kwargs = arguments
+        # Each attempt gets a copy, because the one before may have cached and changed instances.
+        return partial(self.step.function, *args, batch.all(), **kwargs)
+
+    def invoke(self, function: Callable[[], Any]) -> Any:
         if self.step.atomic:
-            return self.call_atomically()
-        super().invoke()
+            return self.call_atomically(function)
+        super().invoke(function)
         return self._save_after_step()
 
     async def attempt_async(self) -> ValueOrError:

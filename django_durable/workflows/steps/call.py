@@ -24,7 +24,6 @@ from django_durable.database import retry
 from django_durable.database.retry import UserCodeRetryState
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, restore
-from django_durable.payloads.model_references import restore_keys
 from django_durable.payloads.redaction import redacts
 from django_durable.registry import KEY, StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StepNumber
@@ -150,7 +149,6 @@ class RecordedStepCall(StepCall):
             error is None and context.in_worker and serializer.is_plain(value, context.run.serialization)
         ):
             return await adrive(context, self.execute((value, error)), on_cancel)
-        restore_keys(*self.arguments)
         result = self.finish(value, None)
         if self.receipt is not None:
             await wait_for_commit(self.receipt, on_cancel)
@@ -166,6 +164,11 @@ class RecordedStepCall(StepCall):
         if self._undo is not None and not self.step.atomic:
             self.context.commit(self._undo)
             self._undo = None
+
+    @property
+    def is_thread_busy(self) -> bool:
+        # Outside a worker, only that thread sees the rows in a test's transaction.
+        return self.context.in_worker and bool(self.context.thread_calls)
 
     def get_position(self) -> tuple[str, int]:
         return self.context.run.id, int(self.number)
@@ -201,7 +204,7 @@ class RecordedStepCall(StepCall):
             self._record_attempts(until=0.0)  # Waiting for the rate limit again may suspend the run.
         return is_repeated
 
-    def call_atomically(self) -> tuple[Any, str]:
+    def call_atomically(self, function: Callable[[], Any]) -> tuple[Any, str]:
         """Call the function in one transaction with `write_result()`. Return its value and the stored output.
 
         Once that has committed, the attempt has succeeded, even if the response to the commit is lost or an
@@ -214,7 +217,7 @@ class RecordedStepCall(StepCall):
         try:
             with context.joining() as write, step_transaction(step, context.using):
                 with running_step(step):
-                    value = self.function()
+                    value = function()
                 context.check_result_wanted(self.number)
                 output = self.write_result(write, value)
         except BaseException as error:
@@ -388,11 +391,11 @@ class AtomicStepCall(RecordedStepCall):
     _unstorable: BaseException | None = None  # the error from serializing the result
     _ends_after_hooks = False  # whether its end is recorded again after its on_commit() callbacks
 
-    def invoke(self) -> Any:
+    def invoke(self, function: Callable[[], Any]) -> Any:
         run = self.context.run
         using = self.context.using
         try:
-            value, output = self.call_atomically()
+            value, output = self.call_atomically(function)
         except CommittedBefore:  # An earlier attempt committed, although its response was lost.
             return replayed(retry.retry_on_outage(lambda: read_step(run.id, self.number, using), using))
         return as_replayed(value, output, run.serialization)

@@ -103,4 +103,39 @@ class Migration(migrations.Migration):
             ],
             bases=("testapp.place",),
         ),
+        migrations.CreateModel(
+            name="Owner",
+            fields=[
+                (
+                    "id",
+                    models.BigAutoField(
+                        auto_created=True, primary_key=True, serialize=False, verbose_name="ID"
+                    ),
+                ),
+                ("run_id", models.TextField(db_index=True, default="")),
+                ("name", models.TextField(default="")),
+                ("balance", models.IntegerField(default=0)),
+                ("visits", models.IntegerField(default=0)),
+                ("notes", models.JSONField(default=list)),
+            ],
+            options={"abstract": False},
+        ),
+        migrations.CreateModel(
+            name="Account",
+            fields=[
+                (
+                    "id",
+                    models.BigAutoField(
+                        auto_created=True, primary_key=True, serialize=False, verbose_name="ID"
+                    ),
+                ),
+                ("run_id", models.TextField(db_index=True, default="")),
+                ("name", models.TextField(default="")),
+                ("balance", models.IntegerField(default=0)),
+                ("visits", models.IntegerField(default=0)),
+                ("notes", models.JSONField(default=list)),
+                ("owner", models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, to="testapp.owner")),
+            ],
+            options={"abstract": False},
+        ),
     ]

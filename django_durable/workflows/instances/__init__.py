@@ -1,0 +1,1 @@
+"""Gives each attempt of a step the current rows of its model instances."""

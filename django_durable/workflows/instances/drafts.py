@@ -1,0 +1,423 @@
+"""A draft is the state of one model instance while an attempt of a step is using it.
+
+The instance keeps its identity and its class. Only its `__dict__` is replaced, by one that lacks the fields
+and so makes Django treat them as deferred. The first access to any of them reloads the row, and combines it
+with the instance's unsaved changes. If the attempt succeeds, the draft is merged into the original
+`__dict__`. Otherwise it is discarded.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Callable, Collection, Sequence
+from contextlib import nullcontext
+from copy import copy
+from dataclasses import replace
+from typing import Any, Protocol
+
+from django.db import DEFAULT_DB_ALIAS
+from django.db.models import Model
+from django.db.models.fields.reverse_related import OneToOneRel
+from django.utils.functional import cached_property
+
+from django_durable import compat
+from django_durable.database.tenants import Tenants, get_active, override
+from django_durable.payloads.baselines import (
+    IMMUTABLE,
+    MISSING,
+    Baseline,
+    Values,
+    copy_values,
+    get_attnames,
+    get_baseline,
+    is_same,
+    peek,
+    set_baseline,
+)
+from django_durable.payloads.model_references import Reference, fetch_rows, list_key_names
+
+PREFETCHED = "_prefetched_objects_cache"
+
+
+class User(Protocol):
+    """An attempt of a step, as far as its drafts need to know it."""
+
+    is_async: bool
+
+    def lend(self, instance: Model) -> Model: ...
+    def has(self, instance: Model) -> bool: ...
+    def get_original(self, instance: Any) -> Any: ...
+
+
+class WantedRow(Protocol):
+    """A row to fetch, and where to deliver it."""
+
+    @property
+    def model(self) -> type[Model]: ...
+    @property
+    def key(self) -> Any: ...
+    @property
+    def using(self) -> str: ...
+    @property
+    def tenants(self) -> Tenants: ...
+    @property
+    def deferred(self) -> frozenset[str]: ...
+    @property
+    def receive(self) -> Callable[[Model | None], None]: ...
+
+
+def _loading_first(name: str) -> Callable[..., Any]:
+    def method(self: LazyDict, *args: Any) -> Any:
+        is_complete = self.draft.load()
+        return getattr(dict, name)(self if is_complete else self.original | peek(self), *args)
+
+    return method
+
+
+class LazyDict(dict[str, Any]):
+    """A draft's attributes or related objects. Reading them through a method first reloads the row.
+
+    On an event loop, which can't send the query, it answers with the original values.
+    """
+
+    __slots__ = ("draft", "original")
+
+    def __init__(self, draft: Draft, original: Values, values: Values) -> None:
+        super().__init__(values)
+        self.draft = draft
+        self.original = original
+
+    def __missing__(self, name: str) -> Any:
+        value = self.get(name, MISSING)
+        if value is MISSING:
+            raise KeyError(name)
+        return value
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return dict, (self.copy(),)
+
+    __contains__ = _loading_first("__contains__")
+    __delitem__ = _loading_first("__delitem__")
+    __iter__ = _loading_first("__iter__")
+    __len__ = _loading_first("__len__")
+    copy = _loading_first("copy")
+    get = _loading_first("get")
+    items = _loading_first("items")
+    keys = _loading_first("keys")
+    pop = _loading_first("pop")
+    setdefault = _loading_first("setdefault")
+    values = _loading_first("values")
+
+
+def get_draft(instance: Model) -> Draft | None:
+    """Return the draft that an attempt is using for this instance, or None."""
+    attributes = vars(instance)
+    return attributes.draft if type(attributes) is LazyDict and attributes.draft.users else None
+
+
+class Draft:
+    """The attributes of an instance during one attempt.
+
+    `rival` is the draft of a concurrent attempt that is already using the instance. This draft then belongs
+    to a copy of the instance, which has none of that attempt's changes.
+    """
+
+    def __init__(self, instance: Model, user: User, *, rival: Draft | None = None, is_fresh: bool) -> None:
+        self.model = type(instance)
+        self.users = [user]
+        self.original_instance = instance
+        self.original: Values = vars(instance) if rival is None else rival.original
+        self.before: Values = copy_values(instance, self.original if rival is None else rival.get_committed())
+        self.peers: list[Draft] = []  # the drafts that are reloaded with the same query
+        self.is_loaded = False
+        self.is_insert_committed = False
+        self._has_succeeded = False
+        self._initial = {**self.original} if rival is None else copy_values(instance, self.before)
+        self._fetched: Values = {}
+
+        original_state = self.original["_state"]
+        if (baseline := get_baseline(original_state)) is not None:
+            set_baseline(original_state, baseline.settled(self.before))
+        self._related: Values = {**original_state.fields_cache}
+        self.state = copy(original_state)
+        self.state.fields_cache = LazyDict(self, self._related, {})
+        self.using: str = self.state.db or DEFAULT_DB_ALIAS
+        self.tenants: Tenants = {} if baseline is None else baseline.tenants
+
+        self._needs_row = not is_fresh and self._has_row(baseline)
+        fields = set(get_attnames(self.model).values()).difference(list_key_names(self.model))
+        self._hidden_fields = fields if self._needs_row else set()
+        # Async code can't compute a cached value again if that takes a query.
+        self._hidden_caches = set() if user.is_async else self._list_caches(baseline)
+        hidden = self._hidden_fields | self._hidden_caches
+        visible = {name: value for name, value in self._initial.items() if name not in hidden}
+        self.attributes = LazyDict(self, self._initial, visible | {"_state": self.state})
+        self.instance: Model = instance if rival is None else object.__new__(self.model)
+        object.__setattr__(self.instance, "__dict__", self.attributes)
+
+    @property
+    def key(self) -> Any:
+        parts = tuple(self.before.get(field.attname) for field in self.model._meta.pk_fields)
+        return parts[0] if len(parts) == 1 else parts
+
+    @property
+    def deferred(self) -> frozenset[str]:
+        return frozenset(self._hidden_fields - self.before.keys())
+
+    @property
+    def is_copy(self) -> bool:
+        return self.instance is not self.original_instance
+
+    @property
+    def is_stale(self) -> bool:
+        return self._needs_row and not self.is_loaded and bool(self.users)
+
+    def get_committed(self) -> Values:
+        """Return the original attributes, without the changes that this attempt has made in place."""
+        return {
+            name: self.before.get(name, value) if value is self._initial.get(name) else value
+            for name, value in {**self.original}.items()
+        }
+
+    def list_attributes(self) -> list[Any]:
+        """Return the attributes that aren't fields. They may hold more instances."""
+        fields = get_attnames(self.model)
+        return [value for name, value in self._initial.items() if name not in fields and name != "_state"]
+
+    def list_related(self) -> list[Any]:
+        return [each for each in self._related.values() if each is not None]
+
+    def load(self) -> bool:
+        """Reload the row unless that has been done. Return False if that is impossible here."""
+        if not self.is_stale:
+            self.receive(None)
+        elif compat.get_running_loop() is None:
+            reload([peer for peer in self.peers or [self] if peer.is_stale])
+        return self.is_loaded
+
+    def receive(self, row: Model | None) -> None:
+        """Fill in the fields from a new instance of the row, or keep the old values if there is none."""
+        if self.is_loaded or not self.users:
+            return
+        values = {name: value for name, value in self._initial.items() if name in self._hidden_fields}
+        if row is not None and (baseline := get_baseline(self.state)) is not None:
+            values |= self._choose_values(vars(row), baseline)
+            self._fetched = copy_values(row, vars(row))
+            set_baseline(self.state, baseline.with_values(self._fetched))
+        assigned = self._list_assigned()
+        self.attributes.update({name: value for name, value in values.items() if name not in assigned})
+        for name, related in self._related.items():
+            if self._is_still_related(name, related, values):
+                is_instance = related is not None and type(related) is not Reference
+                lent = self.users[0].lend(related) if is_instance else related
+                dict.setdefault(self.state.fields_cache, name, lent)
+        self.is_loaded = True
+
+    def fetch_changed_relations(self) -> None:
+        """For async code, fetch the related objects that replace those which the instance had cached."""
+        for field in self.model._meta.concrete_fields:
+            if field.name in self._related and field.name not in self.state.fields_cache:
+                getattr(self.instance, field.name)
+
+    def note_writes(self, columns: Collection[tuple[str, str]]) -> None:
+        """Update the baseline after an attempt that has written to these (table, column) pairs."""
+        baseline = get_baseline(self.state)
+        if baseline is None:
+            return
+        if not self.is_loaded:
+            baseline = baseline.without(self._list_assigned())
+        fields = self.model._meta.concrete_fields if columns else ()
+        names = [each.attname for each in fields if (each.model._meta.db_table, each.column) in columns]
+        set_baseline(
+            self.state, baseline.with_values(copy_values(self.instance, peek(self.attributes), names))
+        )
+
+    def release(self, user: User, *, has_succeeded: bool) -> None:
+        """End an attempt's use of the draft. After the last one, merge the draft or discard it."""
+        self._has_succeeded |= has_succeeded
+        self.users.remove(user)
+        if self.users:
+            return
+        if self._has_succeeded:
+            self._merge(user)
+        else:
+            self._roll_back()
+        # A copy stays usable, because the step may have returned it or handed it to other code.
+        attributes = self.attributes.copy() if self.is_copy else self.original
+        object.__setattr__(self.instance, "__dict__", attributes)
+        self.peers = []
+
+    def _has_row(self, baseline: Baseline | None) -> bool:
+        """Return whether the instance still has the primary key with which it was loaded or saved."""
+        if baseline is None or self.state.adding:
+            return False
+        for field in self.model._meta.pk_fields:
+            part = self.before.get(field.attname)
+            known = baseline.values.get(field.attname)  # None after bulk_create()
+            if part is None or not (known is None or is_same(part, known)):
+                return False
+        return True
+
+    def _list_assigned(self) -> set[str]:
+        """Before the row is loaded, return the fields that the attempt has assigned."""
+        return self._hidden_fields.intersection(peek(self.attributes))
+
+    def _list_caches(self, baseline: Baseline | None) -> set[str]:
+        """Return the attributes that hold what earlier code has computed from the old rows."""
+        caches = set(_list_cached_properties(self.model))
+        if baseline is not None and baseline.is_prefetched_by_steps:
+            caches.add(PREFETCHED)
+        return caches
+
+    def _choose_values(self, fetched: Values, baseline: Baseline) -> Values:
+        """Return the fetched values that replace the instance's own."""
+        fields = get_attnames(self.model)
+        chosen = {}
+        for name, value in fetched.items():
+            own = self.before.get(name, MISSING)
+            if name == "_state" or is_same(own, value):
+                continue  # Keeping the old object keeps it linked to other variables that refer to it.
+            if name in fields:
+                is_replaced = name in self._hidden_fields and (own is MISSING or baseline.holds(name, own))
+            else:  # A model may note the values with which it was loaded, in order to notice changes.
+                is_plain = type(value) in IMMUTABLE or type(value) is dict
+                is_replaced = is_plain and not is_same(value, baseline.values.get(name, value))
+            if is_replaced:
+                chosen[name] = value
+        return chosen
+
+    def _is_still_related(self, name: str, related: Any, values: Values) -> bool:
+        """Return whether a cached related object stays, now that the fields have these values."""
+        attname = get_attnames(self.model).get(name)
+        if attname is not None:
+            return attname not in values or is_same(values[attname], self.before.get(attname))
+        user = self.users[0]
+        if user.is_async or not self._needs_row or name not in _list_reverse_relations(self.model):
+            return True
+        # Only a query can tell which row refers to this one now.
+        if related is None:
+            return False
+        return type(related) is Reference or user.has(related) or _has_unsaved_changes(related)
+
+    def _merge(self, user: User) -> None:
+        state = self.original["_state"]
+        attributes = peek(self.attributes)
+        del attributes["_state"]
+        baseline = (get_baseline(self.state) or Baseline({})).settled(attributes)
+        if baseline.keeps_key and not self.state.adding:
+            # A replay skips a step that has called delete(), so the key stays set. This execution must agree.
+            for name in list_key_names(self.model):
+                if attributes.get(name) is None:
+                    attributes[name] = self.before.get(name)
+        if attributes.get(PREFETCHED) and not self.before.get(PREFETCHED):
+            baseline = replace(baseline, is_prefetched_by_steps=True)
+
+        merged = self._add_concurrent_changes(attributes, baseline)
+        self.original.update(merged)
+        unseen = self._hidden_caches if self.is_loaded else self._hidden_caches | self._hidden_fields
+        for name in self.before.keys() - attributes.keys() - unseen:
+            self.original.pop(name, None)
+        if get_baseline(self.state) is not None:
+            others = (get_baseline(state) or baseline).values
+            kept = {name: others.get(name, MISSING) for name in self.before if name not in merged}
+            set_baseline(state, baseline.with_values(kept))
+
+        state.db = self.state.db
+        state.adding = self.state.adding
+        related = {name: user.get_original(each) for name, each in peek(self.state.fields_cache).items()}
+        for name in self._related.keys() - related.keys() if self.is_loaded else ():
+            state.fields_cache.pop(name, None)
+        state.fields_cache.update(related)
+
+    def _add_concurrent_changes(self, attributes: Values, baseline: Baseline) -> Values:
+        """Return the attributes to merge, such that they don't undo what concurrent steps have changed."""
+        current = (get_draft(self.original_instance) or self) if self.is_copy else self
+        committed = current.get_committed() if current.original is self.original else self.original
+        their_baseline = get_baseline(self.original["_state"]) or Baseline({})
+        merged = {}
+        for name, value in attributes.items():
+            before = self.before.get(name, MISSING)
+            start = self._fetched.get(name, before) if baseline.holds(name, value) else before
+            theirs = committed.get(name, MISSING)
+            if is_same(theirs, before):
+                merged[name] = value
+            elif not (baseline.holds(name, value) or their_baseline.holds(name, theirs)):
+                merged[name] = _combine(before, value, theirs)
+            elif not is_same(value, start):
+                merged[name] = value
+        return merged
+
+    def _roll_back(self) -> None:
+        """Undo what the attempt has changed in place, in values that it shared with the original."""
+        for name, before in self.before.items():
+            value = self._initial[name]
+            if is_same(value, before) or self.original.get(name) is not value:
+                continue
+            if type(value) is list:
+                value[:] = before
+            elif type(value) is dict or type(value) is set:
+                value.clear()
+                value.update(before)
+            else:
+                self.original[name] = before
+        if self.is_insert_committed:  # Without its key, the next attempt would insert the row again.
+            key = {name: self.attributes[name] for name in list_key_names(self.model)}
+            self.original.update(key)
+            state = self.original["_state"]
+            state.db = self.state.db
+            state.adding = False
+            if (baseline := get_baseline(self.state)) is not None:
+                set_baseline(state, baseline.with_values(self.before | key))
+
+
+def reload(wanted: Sequence[WantedRow]) -> None:
+    """Fetch rows for which `describe_source()` returns the same value, in one query."""
+    first = wanted[0]
+    deferred = first.deferred.intersection(*(each.deferred for each in wanted))
+    is_tenant_active = not first.tenants or first.tenants == get_active()
+    with nullcontext() if is_tenant_active else override(first.tenants):
+        rows = fetch_rows(first.model, [each.key for each in wanted], first.using, deferred)
+    for each, row in zip(wanted, rows, strict=True):
+        each.receive(row)
+
+
+def describe_source(wanted: WantedRow) -> tuple[Any, ...]:
+    """Return a value that identifies a row's table, database and tenant."""
+    schemas = [(alias, each.tenant.schema_name) for alias, each in wanted.tenants.items()]
+    return wanted.model, wanted.using, *sorted(schemas)
+
+
+def _combine(before: Any, ours: Any, theirs: Any) -> Any:
+    """Combine the unsaved changes that two concurrent steps have made to a value. Ours win a conflict."""
+    if is_same(ours, before):
+        return theirs
+    if type(before) is type(ours) is type(theirs) is dict:
+        entries = {
+            key: _combine(before.get(key, MISSING), ours.get(key, MISSING), theirs.get(key, MISSING))
+            for key in theirs | ours
+        }
+        return {key: value for key, value in entries.items() if value is not MISSING}
+    if type(before) is type(ours) is type(theirs) is list and is_same(ours[: len(before)], before):
+        return theirs + ours[len(before) :]
+    return ours
+
+
+def _has_unsaved_changes(instance: Model) -> bool:
+    baseline = get_baseline(instance._state)
+    if baseline is None or instance._state.adding:
+        return True
+    ignored = {"_state", *list_key_names(type(instance))}  # delete() clears the key.
+    attributes = peek(vars(instance)).items()
+    return not all(name in ignored or baseline.holds(name, value) for name, value in attributes)
+
+
+@functools.cache
+def _list_cached_properties(model: type[Model]) -> list[str]:
+    kinds = (cached_property, functools.cached_property)
+    attributes = {name: value for base in reversed(model.__mro__) for name, value in vars(base).items()}
+    return [name for name, value in attributes.items() if isinstance(value, kinds)]
+
+
+@functools.cache
+def _list_reverse_relations(model: type[Model]) -> list[str]:
+    return [each.cache_name for each in model._meta.related_objects if isinstance(each, OneToOneRel)]

@@ -1,0 +1,239 @@
+"""Finds the model instances that an attempt of a step uses, and gives it a draft of each.
+
+Instances are found in the step's arguments. A lazy instance (`Reference`) also reports itself when it is
+used, so it is found wherever it is kept, even in a closure.
+"""
+
+from __future__ import annotations
+
+import threading
+from collections import defaultdict, deque
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import fields, is_dataclass
+from functools import partial
+from types import MethodType, ModuleType
+from typing import Any, Self
+
+from asgiref.sync import sync_to_async
+from django.db.models import Model, QuerySet
+
+from django_durable.database import tenants
+from django_durable.exceptions import PayloadUnreadable
+from django_durable.payloads.baselines import IMMUTABLE
+from django_durable.payloads.model_labels import get_model
+from django_durable.payloads.model_references import Reference, get_loaded, get_unfetched, lender_here
+from django_durable.registry import Call
+from django_durable.workflows.instances.drafts import Draft, WantedRow, describe_source, get_draft, reload
+from django_durable.workflows.instances.tracking import Writes, watch_refreshes, writes_here
+
+_lock = threading.RLock()  # The sync and the async steps of a run begin and end on different threads.
+
+
+class Lender:
+    """Lends model instances to one attempt of a step. Use it as a context manager around the attempt.
+
+    If the block raises an exception, the instances go back to how they were before it.
+    """
+
+    def __init__(self, *, is_async: bool) -> None:
+        self.is_async = is_async
+        self._outer: Any = lender_here.get()  # that of the step which has called this one
+        self._drafts: list[Draft] = []
+        self._by_id: dict[int, Draft] = {}  # by the id of the original instance, and by that of its copy
+        self._unfetched: list[Reference] = []
+        self._searched: dict[int, Any] = {}
+        self._writes = Writes()
+        self._is_over = False
+
+    def __enter__(self) -> Self:
+        self._tokens = lender_here.set(self), writes_here.set(self._writes)
+        return self
+
+    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        lender_here.reset(self._tokens[0])
+        writes_here.reset(self._tokens[1])
+        with _lock:
+            self._is_over = True
+            columns = self._writes.list_updated_columns() if self._drafts else set()
+            for draft in self._drafts:
+                draft.is_insert_committed |= id(draft.instance) in self._writes.inserted
+                if error is None:
+                    draft.note_writes(columns)
+                draft.release(self, has_succeeded=error is None)
+        if (outer := writes_here.get()) is not None:
+            outer.include(self._writes)
+        self._drafts.clear()
+        self._by_id.clear()
+        self._searched.clear()
+
+    def lend_arguments(self, call: Call) -> Call:
+        """Lend the instances in a step's arguments, and return the arguments to call its function with."""
+        args, kwargs = call
+        return tuple(map(self._lend_argument, args)), {
+            name: self._lend_argument(value) for name, value in kwargs.items()
+        }
+
+    def lend(self, instance: Model, *, is_fresh: bool = False, may_copy: bool = True) -> Model:
+        """Give the attempt a draft of this instance, and return the instance to use.
+
+        That is a copy if a concurrent attempt is using the instance. Without `may_copy`, the two attempts
+        share one draft instead. `is_fresh` means that the row has just been fetched.
+        """
+        if (draft := self._by_id.get(id(instance))) is not None:
+            return draft.instance
+        given = instance
+        if self._outer is not None:
+            instance = self._outer.lend(instance, is_fresh=is_fresh, may_copy=may_copy)
+            self._outer.load(instance)
+        with _lock:
+            if self._is_over:  # The step has left a thread or a task behind.
+                return instance
+            draft = self._by_id.get(id(instance)) or self._add_draft(instance, is_fresh, may_copy)
+            self._by_id[id(given)] = draft
+        self._search(draft.list_attributes())
+        return draft.instance
+
+    def load(self, instance: Model) -> None:
+        """Reload the row of a lent instance, unless this attempt already has."""
+        if (draft := self._by_id.get(id(instance))) is not None:
+            draft.load()
+
+    def has(self, instance: Model) -> bool:
+        return id(instance) in self._by_id
+
+    def get_original(self, instance: Any) -> Any:
+        draft = self._by_id.get(id(instance))
+        return instance if draft is None else draft.original_instance
+
+    async def load_in_advance(self, *, is_thread_busy: bool = False) -> None:
+        """Load the rows of all lent instances, with one query for each model, because async code can't.
+
+        `is_thread_busy` means that the query would have to wait for a concurrent sync step.
+        """
+        for draft in self._drafts:  # The list grows during the loop.
+            for related in draft.list_related():
+                self._lend_argument(related)
+        if self._unfetched or any(draft.is_stale for draft in self._drafts):
+            await sync_to_async(self._load_all, thread_sensitive=not is_thread_busy)()
+
+    def _load_all(self) -> None:
+        sources: defaultdict[tuple[Any, ...], list[WantedRow]] = defaultdict(list)
+        drafts = [draft for draft in self._drafts if draft.is_stale]
+        references = [UnfetchedRow(each) for each in self._unfetched if get_unfetched(each) is not None]
+        wanted: list[WantedRow] = [*drafts, *references]
+        for row in wanted:
+            sources[describe_source(row)].append(row)
+        for rows in sources.values():
+            try:
+                reload(rows)
+            except PayloadUnreadable:
+                # The step may yet activate the tenant of a row that was never loaded, or not use that row.
+                if any(isinstance(row, Draft) for row in rows):
+                    raise
+        for draft in drafts:
+            draft.fetch_changed_relations()
+
+    def _add_draft(self, instance: Model, is_fresh: bool, may_copy: bool) -> Draft:
+        rival = get_draft(instance)
+        if rival is not None and self._outer in rival.users:
+            rival = None  # The outer step is waiting for this one, which changes the outer draft.
+        if rival is None or may_copy:
+            draft = Draft(instance, self, rival=rival, is_fresh=is_fresh)
+        else:
+            draft = rival
+            draft.users.append(self)
+        self._drafts.append(draft)
+        self._by_id[id(instance)] = draft
+        self._by_id[id(draft.instance)] = draft
+        watch_refreshes(draft.instance)
+        return draft
+
+    def _lend_argument(self, value: Any) -> Any:
+        kind = type(value)  # isinstance() would fetch the row of a lazy instance.
+        if kind in IMMUTABLE:
+            return value
+        if issubclass(kind, Model):
+            return self.lend(value)
+        if issubclass(kind, type | ModuleType) or kind is Reference:
+            self._search([value])
+        else:
+            self._search([value, *_list_attributes(value)])  # It may be the `self` of a bound method.
+        return value
+
+    def _search(self, values: Iterable[Any]) -> None:
+        """Lend the instances among these values, and those that are nested in them."""
+        pending = [values]
+        while pending:
+            peers: defaultdict[tuple[Any, ...], list[Draft]] = defaultdict(list)
+            for value in _skip_immutable(pending.pop()):
+                if id(value) in self._searched:
+                    continue
+                self._searched[id(value)] = value
+                if type(value) is Reference:
+                    self._lend_reference(value)
+                elif issubclass(type(value), Model):
+                    # A container can't be given a copy, because the step may change the container too.
+                    draft = self._by_id.get(id(self.lend(value, may_copy=False)))
+                    if draft is not None:
+                        draft.peers = peers[describe_source(draft)]
+                        draft.peers.append(draft)
+                else:
+                    pending.append(_list_members(value))
+
+    def _lend_reference(self, reference: Reference) -> None:
+        instance = get_loaded(reference)
+        if instance is None:
+            self._unfetched.append(reference)
+        else:
+            self.lend(instance)
+
+
+class UnfetchedRow:
+    """The row of a lazy instance that hasn't been used yet."""
+
+    deferred: frozenset[str] = frozenset()
+
+    def __init__(self, reference: Reference) -> None:
+        label, self.key, self.using = reference._reference
+        self.model = get_model(label, self.using)
+        self.tenants = tenants.get_active()
+        self.receive = reference.receive_row
+
+
+def call_with_instances(function: Callable[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+    """Make one attempt of a sync step's function."""
+    with Lender(is_async=False) as lender:
+        args, kwargs = lender.lend_arguments((args, kwargs))
+        return function(*args, **kwargs)
+
+
+def _skip_immutable(values: Iterable[Any]) -> Iterator[Any]:
+    values = list(values)  # A concurrent step may be changing the container.
+    kinds = {kind for kind in set(map(type, values)) if kind not in IMMUTABLE}
+    return (value for value in values if type(value) in kinds) if kinds else iter(())
+
+
+def _list_members(value: Any) -> Iterable[Any]:
+    """Return the values that a container holds, without calling any of the project's code."""
+    kind = type(value)
+    if issubclass(kind, dict):
+        return [*dict.keys(value), *dict.values(value)]
+    for container in (list, tuple, set, frozenset, deque):
+        if issubclass(kind, container):
+            return container.__iter__(value)
+    if issubclass(kind, QuerySet):
+        return vars(value).get("_result_cache") or ()
+    if kind is MethodType:
+        return [value.__self__]
+    if issubclass(kind, partial):
+        return [value.func, value.args, value.keywords]
+    if is_dataclass(kind):
+        return [getattr(value, field.name, None) for field in fields(kind)]
+    return ()
+
+
+def _list_attributes(value: Any) -> Iterable[Any]:
+    try:
+        return list(object.__getattribute__(value, "__dict__").values())
+    except AttributeError:
+        return ()

@@ -1,0 +1,144 @@
+"""Keeps the baselines of a run's model instances up to date as rows are loaded and saved.
+
+Django sends a signal when it creates an instance and when it saves one. It sends none for `update()`,
+`bulk_update()` and `refresh_from_db()`. The first two are recognized by their SQL, and the last by the
+temporary instance that it creates.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Collection
+from contextvars import ContextVar
+from dataclasses import dataclass, field, replace
+from functools import cache
+from typing import Any
+from weakref import WeakValueDictionary
+
+from django.db import connections
+from django.db.models import Model
+from django.db.models.signals import post_init, post_save
+
+from django_durable import compat
+from django_durable.database import tenants
+from django_durable.payloads.baselines import (
+    Baseline,
+    copy_values,
+    get_attnames,
+    get_baseline,
+    peek,
+    set_baseline,
+)
+
+UPDATE = re.compile(r'UPDATE "(.+?)" SET ')
+ASSIGNMENT = re.compile(r'(?:SET|,) "([^"]+)" = ')
+
+# The instances that a run has lent to steps: model -> primary key -> id of the instance -> instance.
+LentInstances = dict[type[Model], defaultdict[Any, WeakValueDictionary[int, Model]]]
+
+
+@dataclass(slots=True)
+class Writes:
+    """What an attempt of a step has written, as far as its instances don't show that themselves."""
+
+    updates: dict[str, list[str]] = field(default_factory=dict)  # statements by table, except those of save()
+    inserted: set[int] = field(default_factory=set)  # the ids of the instances whose insert is committed
+
+    def list_updated_columns(self) -> set[tuple[str, str]]:
+        return {
+            (table, column)
+            for table, statements in self.updates.items()
+            for statement in set(statements)
+            for column in ASSIGNMENT.findall(statement)
+        }
+
+    def include(self, other: Writes) -> None:
+        self.inserted |= other.inserted
+        for table, statements in other.updates.items():
+            self.updates.setdefault(table, []).extend(set(statements))
+
+
+writes_here: ContextVar[Writes | None] = ContextVar("durable_writes", default=None)
+_lent: ContextVar[LentInstances | None] = ContextVar("durable_lent_instances", default=None)
+
+
+class tracking_instances:
+    """A context manager that gives a baseline to each instance that is created in the block."""
+
+    __slots__ = ("_token",)
+
+    def __enter__(self) -> None:
+        _connect()
+        self._token = _lent.set({})
+
+    def __exit__(self, *_: object) -> None:
+        _lent.reset(self._token)
+
+
+def watch_refreshes(instance: Model) -> None:
+    """From now on, notice when `refresh_from_db()` changes this instance."""
+    lent = _lent.get()
+    if lent is not None and (key := _get_key(instance)) is not None:
+        lent.setdefault(type(instance), defaultdict(WeakValueDictionary))[key][id(instance)] = instance
+
+
+def note_statement(statement: str) -> None:
+    """Tell the current attempt of a step, if there is one, about an SQL statement that it has sent."""
+    writes = writes_here.get()
+    if writes is not None and (update := UPDATE.match(statement)):
+        writes.updates.setdefault(update[1], []).append(statement)
+
+
+@cache
+def _connect() -> None:
+    """Connect the receivers on first use, so that they cost nothing in a process that executes no runs."""
+    post_init.connect(_created)
+    post_save.connect(_saved)
+
+
+def _created(sender: type[Model], instance: Model, **kwargs: Any) -> None:
+    lent = _lent.get()
+    if lent is None:
+        return
+    values = copy_values(instance, vars(instance))
+    baseline = Baseline(values, tenants.get_active(), is_prefetched_by_steps=writes_here.get() is not None)
+    set_baseline(instance._state, baseline)
+    if sender in lent:
+        for other in list(lent[sender].get(_get_key(instance), {}).values()):
+            known = get_baseline(other._state)
+            if known is not None and known.tenants == baseline.tenants:
+                known = known.settled(peek(vars(other)))
+                set_baseline(other._state, replace(known, latest=baseline.values))
+
+
+def _saved(
+    sender: type[Model],
+    instance: Model,
+    created: bool,
+    using: str,
+    update_fields: Collection[str] | None,
+    **kwargs: Any,
+) -> None:
+    if (writes := writes_here.get()) is not None:
+        if created and not compat.is_in_own_transaction(connections[using]):
+            writes.inserted.add(id(instance))
+        for model in () if created else (sender, *sender._meta.get_parent_list()):
+            del writes.updates.get(model._meta.db_table, [])[-1:]
+    if _lent.get() is None:
+        return
+    attnames = get_attnames(type(instance))
+    names = {attnames[name] for name in update_fields or attnames if name in attnames}
+    values = copy_values(instance, vars(instance), names)
+    baseline = get_baseline(instance._state)
+    if baseline is None:
+        baseline = Baseline({}, tenants.get_active())
+    elif created:
+        baseline = replace(baseline, tenants=tenants.get_active())
+    set_baseline(instance._state, baseline.with_values(values))
+
+
+def _get_key(instance: Model) -> Any:
+    """Return the instance's primary key in a form that can be hashed, or None if it has none."""
+    parts = [dict.get(vars(instance), field.attname) for field in instance._meta.pk_fields]
+    return None if None in parts else repr(parts)
