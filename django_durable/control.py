@@ -187,8 +187,8 @@ def unpause(queues: str | Iterable[str]) -> int:
 def pause_workflows(names: str | Iterable[str]) -> int:
     """Pause workflows or tasks by name, and return how many of them were not already paused.
 
-    Within a few seconds, none of their runs starts, wakes or retries, but running code finishes. If a name
-    has no code in this process and no unfinished run, raise UnknownWorkflow and pause none of them.
+    Within a few seconds, none of their runs starts, wakes or begins another step. If a name has no code in
+    this process and no unfinished run, raise UnknownWorkflow and pause none of them.
     """
     return _change_pauses("pause_workflows", names, add_pause)
 

@@ -237,7 +237,7 @@ def _describe_wait(wait: Wait) -> str:
         awaited.append(f"run {wait.runs[0]}" if len(wait.runs) == 1 else f"{len(wait.runs)} runs")
     if wait.purpose:
         awaited.append(wait.purpose)
-    until = f" until {wait.until.isoformat(timespec='seconds')}" if wait.until else ""
+    until = f" until {wait.until.isoformat(timespec='seconds')}" if wait.until and not wait.is_at_gate else ""
     return f"waiting for {' or '.join(awaited)}{until}" if awaited else f"sleeping{until}"
 
 

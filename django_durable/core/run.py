@@ -97,6 +97,11 @@ def from_microseconds(us: int) -> datetime:
     return EPOCH + timedelta(microseconds=us)
 
 
+# The purposes of a wait before a step that may not begin yet.
+END_OF_PAUSE = "the end of a pause"
+ANOTHER_WORKER = "another worker, because this one is stopping"
+
+
 class Wait(NamedTuple):
     """The messages, events or other runs that a run is waiting for. Any one of them ends the wait.
 
@@ -114,6 +119,11 @@ class Wait(NamedTuple):
     @property
     def is_sleep(self) -> bool:
         return not (self.mailboxes or self.events or self.runs)
+
+    @property
+    def is_at_gate(self) -> bool:
+        """Whether only a pause or a shutdown keeps the run from continuing. See `workflows.runtime.gate`."""
+        return self.purpose in (END_OF_PAUSE, ANOTHER_WORKER)
 
     @property
     def topic(self) -> str | None:

@@ -74,7 +74,10 @@ PAUSES_PER_LEASE = 6
 
 MEGABYTE = 1024 * 1024
 RECYCLED = {"event": "recycled"}
-DRAINING = "Stopping: %d runs have %g s to finish. Send another signal (Ctrl-C) to release them now."
+DRAINING = (
+    "Stopping: %d runs have %g s to finish their current steps. Send another signal (Ctrl-C) to release them "
+    "now."
+)
 WAITING_FOR_TASKS = (
     "Stopping: waiting for %d runs, and for the Celery tasks among them without a timeout. Send another "
     "signal (Ctrl-C) to release them now."
@@ -90,6 +93,10 @@ RARE_POLLS = (
 
 CHECK_INTERVAL = 1.0  # seconds between checks of the threads
 QUICK_CHECK_INTERVAL = 0.02  # seconds between checks in burst mode and while draining
+# The part of the shutdown timeout in which new steps still begin. A run that is bound to a version gets more,
+# because the workers that replace this one may not be allowed to continue it.
+STEPS_SHARE = 1 / 5
+STEPS_SHARE_WITH_VERSION = 4 / 5
 GRACE = 5.0  # seconds for writing results and releasing runs after the drain
 GRACE_WHEN_FORCED = 2.0  # replaces GRACE after a second signal
 
@@ -395,8 +402,8 @@ class Burst:
 class Worker:
     """Claims and executes runs until it is asked to stop.
 
-    On stopping, it gives the active runs time to finish, and returns the unfinished ones to their queues. A
-    second stop signal cuts that wait short.
+    On stopping, it gives the active runs time to finish, and then suspends them before their next steps. At
+    the shutdown timeout, it returns the rest to their queues. A second stop signal cuts that wait short.
     """
 
     def __init__(
@@ -509,6 +516,8 @@ class Worker:
             logger.info(DRAINING, running, limit, extra={"event": "stopping"})
         else:
             logger.info("Stopping", extra={"event": "stopping"})
+        share = STEPS_SHARE if self.threads.settings.app_version is None else STEPS_SHARE_WITH_VERSION
+        self.threads.slots.runner.steps_begin_until = time.monotonic() + limit * share
         self.threads.stop_claiming()
         drained_by = time.monotonic() + self.options.shutdown_timeout
         while not self.threads.is_drained and not self.requests.wants_force:

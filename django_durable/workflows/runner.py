@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import math
 import threading
 import time
 from collections.abc import Callable
@@ -21,6 +22,8 @@ from asgiref.sync import async_to_sync
 
 from django_durable.conf import settings
 from django_durable.core.run import (
+    ANOTHER_WORKER,
+    END_OF_PAUSE,
     Cancelled,
     Completed,
     Deferred,
@@ -175,7 +178,8 @@ class Runner:
         self.using = using
         self.in_worker = in_worker
         self.deferrals = Deferrals()
-        self.stopping = threading.Event()  # asks long calls to suspend their runs at the next opportunity
+        self.stopping = threading.Event()  # set once the worker shuts down
+        self.steps_begin_until = math.inf  # the monotonic time after which a stopping worker begins no step
         self.paused_names: tuple[str, ...] = ()  # A worker keeps these up to date.
         self._await_on_loop = await_on_loop
         self._histories = HistoryCache(using)
@@ -344,11 +348,16 @@ class Runner:
         context.due = execution.due
         context.stopping = self.stopping
         context.in_worker = self.in_worker
-        context.get_paused_names = lambda: self.paused_names
+        context.get_gate_wait = partial(self._get_gate_wait, execution.run.name)
         context.end_futures = self._end_futures if execution.has_spare_slot else None
         execution.context = context
         execution.last_context = context
         return context
+
+    def _get_gate_wait(self, name: str) -> str | None:
+        if name in self.paused_names:
+            return END_OF_PAUSE
+        return ANOTHER_WORKER if time.monotonic() >= self.steps_begin_until else None
 
     def _defer_or_raise(self, execution: Execution, error: BaseException) -> Outcome:
         """Return an outcome that defers the run if `error` means that it can continue later or elsewhere.

@@ -7,6 +7,7 @@ from typing import Any
 from django_durable import step, workflow, workflow_id
 from tests.testapp import hosted_workflows as hosted_workflows
 from tests.testapp import lifecycle_workflows as lifecycle_workflows  # declared by being imported
+from tests.testapp import long_workflows as long_workflows
 from tests.testapp import matrix_workflows as matrix_workflows
 from tests.testapp.models import Ledger, Probe
 

@@ -28,7 +28,7 @@ def worker(transactional_db, settings, monkeypatch):
     monkeypatch.setattr(strays, "RECHECK_DELAY", 0.02)
     settings.DURABLE = {"LEASE": 3}
     Ledger.objects.bulk_create(Ledger(amount=0) for _ in range(6))
-    worker = BackgroundWorker(slots=1, poll_interval=0.05)
+    worker = BackgroundWorker(slots=1, poll_interval=0.05, shutdown_timeout=10)
     worker.start()
     yield worker
     worker.stop()
@@ -129,7 +129,8 @@ def test_in_batches_suspends_its_run_after_the_current_batch_when_the_worker_shu
 
     def wait_for_shutdown(call):
         has_begun.set()
-        assert call > 1 or enclosing_workflow().stopping.wait(30)
+        if call == 1:
+            until(enclosing_workflow().get_gate_wait)
 
     run = enqueue(wait_for_shutdown)
     assert has_begun.wait(30)

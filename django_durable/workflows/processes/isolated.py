@@ -75,10 +75,12 @@ def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str
     return call_in_process(_build_target(step), args, kwargs)
 
 
-async def acall_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+async def acall_isolated(
+    step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any], before_start: Callable[[], None]
+) -> Any:
     if _runs_in_place(step):
         return await sync_to_async(call_isolated)(step, args, kwargs)
-    return await acall_in_process(_build_target(step), args, kwargs)
+    return await acall_in_process(_build_target(step), args, kwargs, before_start)
 
 
 def _runs_in_place(step: StepDeclaration) -> bool:
@@ -112,10 +114,16 @@ def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any
     return _unpack(target, ending)
 
 
-async def acall_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+async def acall_in_process(
+    target: Target,
+    args: tuple[Any, ...],
+    kwargs: dict[str, Any],
+    before_start: Callable[[], None] = lambda: None,
+) -> Any:
     """Like `call_in_process()`, but kill the process when this coroutine is cancelled.
 
     The call gets a thread of its own, because other steps may occupy the database threads for a long time.
+    `before_start` is called once a process is available, and may raise an exception to prevent the call.
     """
     pickled = _pickle_call(target, args, kwargs)
     is_cancelled = threading.Event()
@@ -131,6 +139,7 @@ async def acall_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[s
             close_all()  # Unpickling the result may have used the database.
 
     async with _wait_for_process_slot():
+        before_start()
         thread = tenants.TenantThreadPool(1, "durable-isolated")
         ending = asyncio.wrap_future(thread.submit(copy_context().run, call))
         thread.shutdown(wait=False)

@@ -187,6 +187,10 @@ class SyncBodyTasks:
     def __init__(self) -> None:
         self._callers: dict[asyncio.Task[object], Caller] = {}
         self._calls = count()
+        self.at_gate = 0  # how many of their calls may not begin their steps yet
+
+    def count_calling(self) -> int:
+        return sum(caller.is_calling for caller in self._callers.values())
 
     @contextmanager
     def calling(self) -> Iterator[None]:

@@ -229,7 +229,8 @@ class WorkflowContext:
     # What the worker provides
     in_worker: bool = False  # False in tests, `start()` and isolated processes
     stopping: threading.Event | None = None  # set once the worker shuts down
-    get_paused_names: Callable[[], tuple[str, ...]] | None = None
+    # Returns what the run has to wait for before it may begin another step, or None. See `gate`.
+    get_gate_wait: Callable[[], str | None] = staticmethod(lambda: None)
     await_on_loop: AwaitOnLoop | None = None  # runs the async steps of a sync body
     # Futures that the worker resolves when it has executed these runs, or None if it had no slot to spare.
     end_futures: MutableMapping[str, Future[None]] | None = None
@@ -280,11 +281,6 @@ class WorkflowContext:
     @property
     def is_worker_stopping(self) -> bool:
         return self.stopping is not None and self.stopping.is_set()
-
-    @property
-    def is_paused(self) -> bool:
-        """Whether the workflow has been paused. Even a short wait then suspends the run."""
-        return self.get_paused_names is not None and self.run.name in self.get_paused_names()
 
     @cached_property
     def lost_connections(self) -> UserCodeRetryState:

@@ -34,8 +34,13 @@ from django_durable.workflows.replay.records import (
     Raised,
     replayed,
 )
-from django_durable.workflows.runtime import hosting, tasks
-from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, enclosing_workflow
+from django_durable.workflows.runtime import gate, hosting, tasks
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current_workflow,
+    enclosing_workflow,
+    required,
+)
 from django_durable.workflows.runtime.guards import expect_await, warn_if_thread_of_body
 from django_durable.workflows.runtime.tasks import AsyncCall
 from django_durable.workflows.runtime.threads import in_thread_to_completion, wait_for_commit
@@ -346,10 +351,13 @@ async def _await(context: WorkflowContext | None, request: Any, on_cancel: Calla
     elif isinstance(request, Pause):
         if request.seconds:  # Skip sleep(0), which would let later branches reach the thread first.
             await asyncio.sleep(request.seconds)
-    elif context is None:  # Only bodies yield Wait, so this must be a sync body.
-        raise exceptions.AsyncBodyNeeded
-    else:
+    elif context is not None:
         await tasks.suspend_or_linger(context, request)
+    elif request.is_at_gate:  # Only bodies yield Wait, so this must be a sync body.
+        tasks.ignore_control_flow(asyncio.get_running_loop())
+        await gate.wait_in_sync_body(required("a step"), request)
+    else:
+        raise exceptions.AsyncBodyNeeded
     return None
 
 

@@ -235,11 +235,8 @@ async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
     branches = context.branches
     branches.waits.append(wait)
     try:
-        while True:
-            suspend_soon(context, ITERATIONS_AFTER_WAIT)
-            await _linger(branches)
-            if not context.is_paused:  # A branch of a paused workflow must not wake or retry.
-                return
+        suspend_soon(context, ITERATIONS_AFTER_WAIT)
+        await _linger(branches)
     finally:
         branches.waits.remove(wait)
 
@@ -266,7 +263,8 @@ def _suspend_unless_on_thread(context: WorkflowContext) -> None:
         return
     if context.history:
         context.fit.check_branches()
-    guards.warn_about_lost_timers(context)
+    if not any(wait.is_at_gate for wait in branches.waits):  # Such a run wakes without its timers.
+        guards.warn_about_lost_timers(context)
     guards.warn_about_unawaited_calls(context, has_ended=False)
     branches.left_for = branches.joined()
     context.broken_by = context.broken_by or Suspended(branches.left_for)

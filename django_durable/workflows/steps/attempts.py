@@ -59,6 +59,8 @@ class StepCall:
         `first` is the (value, error) of an attempt that the caller has already made.
         """
         while True:
+            if first is None:
+                yield from self.prepare_attempt()
             if first is None and self.step.limit_key is not None:
                 error = yield from self._take_start()
                 if error:
@@ -91,6 +93,13 @@ class StepCall:
             delay = policy.delay(self.failures, error)
             self.report_failure(error, delay)
             yield from self.back_off(delay)
+
+    def prepare_attempt(self) -> Operation:
+        """Wait until another attempt may begin. An unrecorded call is a part of work that already has."""
+        yield from ()
+
+    def check_late_start(self) -> None:
+        """Raise Snooze if an attempt that has waited for a process may no longer begin."""
 
     def _take_start(self) -> Operation:
         """Wait until the step's rate limit allows another attempt.
@@ -143,7 +152,7 @@ class StepCall:
         try:
             with running_step(self.build_context(limit)):
                 if step.isolated:
-                    return await acall_isolated(step, *self.arguments), None
+                    return await acall_isolated(step, *self.arguments, self.check_late_start), None
                 with Lender(is_async=True) as lender:
                     function = self.bind(lender.lend_arguments(self.arguments))
                     async with limit or nullcontext():

@@ -26,7 +26,7 @@ from django_durable.core.run import Wait, from_microseconds
 from django_durable.core.validators import check_integer
 from django_durable.database.querysets import filter_by_keys
 from django_durable.database.retry import UserCodeRetryState, retry_on_outage, transaction
-from django_durable.exceptions import DeadlinePassed, InvalidOption
+from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models import Queue
 from django_durable.payloads.model_references import Selection
@@ -125,7 +125,7 @@ class BatchLoop:
         self.bound = bound
         self.cursor_number = cursor_number
         self.number = number
-        self.is_queue_paused = False
+        self._saw_pause = False
         self._leaves_slot_at = context.began + MAX_TIME_IN_SLOT
         self.began = time.monotonic()  # when the work since the last pause began
 
@@ -145,7 +145,6 @@ class BatchLoop:
                 if not must_pause:
                     break
                 yield from sleep_until(context, database_time(context) + RECHECK_AFTER)
-            self._check_run()
             self.began = time.monotonic()
             # The extra key shows whether another batch follows.
             found = yield from self._query(partial(self.rows.read_keys, cursor, size + 1))
@@ -182,7 +181,7 @@ class BatchLoop:
         # which server committed the update, instead of looking for the row (see `runs.ownership`).
         evidence = Evidence.DELETION if had_failures else Evidence.SERVER
         rows = write(Change(self.context.fence, "insert_cursor", params, evidence))
-        self.is_queue_paused = rows[0][0]
+        self._saw_pause = rows[0][0]
 
     def _query(self, query: Callable[[], object]) -> Operation:
         """Return the result of a read-only `query()`, repeating it after an outage or a conflict."""
@@ -201,28 +200,21 @@ class BatchLoop:
         with outside_body(self.context):  # A replay doesn't repeat it, so its calls must not be recorded.
             return pause_while()
 
-    def _check_run(self) -> None:
-        if self.context.broken_by is not None:
-            raise self.context.broken_by
-        if self.context.is_due:
-            raise DeadlinePassed(self.context.run.id)
+    def is_queue_paused(self) -> bool:
+        """Return whether the run's queue is paused. This takes a query only if a batch saw a pause."""
+        context = self.context
+        if self._saw_pause:
+            paused = Queue.objects.using(context.using).filter(pk=context.run.queue, paused_at__isnull=False)
+            self._saw_pause = retry_on_outage(paused.exists, context.using)
+        return self._saw_pause
 
     def _wait_between_batches(self, pause: float) -> Operation:
-        """Sleep for `pause` seconds between two batches, then suspend the run if necessary.
-
-        The run is suspended if its queue or workflow is paused, if the worker is stopping, or if the run has
-        occupied a worker slot for too long.
-        """
+        """Sleep for `pause` seconds between two batches. Suspend a run that has had its slot for too long."""
         context = self.context
         if pause:
             yield from sleep_until(context, database_time(context) + pause)
         elif context.is_async:
             yield Pause(0)  # Async runs share their threads.
-        paused = Queue.objects.using(context.using).filter(pk=context.run.queue, paused_at__isnull=False)
-        # A `yield Wait(...)` returns only if other asyncio tasks are busy, and so prevent the suspension.
-        while self.is_queue_paused or context.is_paused or context.is_worker_stopping:
-            yield Wait(until=context.run.started_at)
-            self.is_queue_paused = retry_on_outage(paused.exists, context.using)
         if time.monotonic() >= self._leaves_slot_at:
             # Without a worker, nothing would continue the run after a break.
             until = database_time(context) + (BREAK if context.in_worker else 0)
@@ -255,6 +247,9 @@ class BatchCall(RecordedStepCall):
     def build_context(self, limit: asyncio.Timeout | None = None) -> StepContext:
         self.loop.began = time.monotonic() - self._reading_time  # The wait for this attempt was not work.
         return super().build_context(limit)
+
+    def is_queue_paused(self) -> bool:
+        return self.loop.is_queue_paused()
 
     def bind(self, arguments: Call) -> Callable[[], Any]:
         (*args, batch), kwargs = arguments

@@ -55,6 +55,7 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import adrive, perform, record_loss
+from django_durable.workflows.runtime.gate import pass_gate
 from django_durable.workflows.runtime.guards import warn_about_arguments
 from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, StepCall, ValueOrError
@@ -129,8 +130,6 @@ class RecordedStepCall(StepCall):
             self.restart_clock()
             if self.step.undo:
                 self._undo = build_undo(self.context, self.number, self.step, self.call)
-                if self.step.limit_key is None:
-                    self._store_undo()
             if row := self.context.history.get(-self.number):
                 # Failed attempts from before a suspension or a crash count toward `max_attempts`.
                 yield from self._resume(json.loads(row.output or "{}"))
@@ -142,6 +141,8 @@ class RecordedStepCall(StepCall):
     async def execute_on_loop(self, on_cancel: Callable[[], None]) -> Any:
         """Run and record an async step on the event loop, using a thread only for work that may block."""
         context = self.context
+        if context.get_gate_wait():
+            return await adrive(context, self.execute(), on_cancel)
         self.restart_clock()
         value, error = await self.attempt_async()
         # Only a worker's writer takes a checkpoint without blocking.
@@ -154,6 +155,19 @@ class RecordedStepCall(StepCall):
             await wait_for_commit(self.receipt, on_cancel)
             context.await_commit(self.receipt)
         return result
+
+    def prepare_attempt(self) -> Operation:
+        yield from pass_gate(self.context, self.is_queue_paused)
+        if self.step.limit_key is None:  # Otherwise the step may never get past its rate limit.
+            self._store_undo()
+
+    def is_queue_paused(self) -> bool:
+        """Return whether a pause of the run's queue stops this step. It only stops `in_batches()`."""
+        return False
+
+    def check_late_start(self) -> None:
+        if self.context.get_gate_wait():
+            raise exceptions.Snooze(0)
 
     def _store_undo(self) -> None:
         """Store the step's undo function and arguments before it runs, in case the worker crashes.
@@ -271,10 +285,9 @@ class RecordedStepCall(StepCall):
     def _wait(self, seconds: float, *, is_short: bool) -> Operation:
         """Record the attempts so far, and wait `seconds` before the next one.
 
-        With `is_short`, sleep in the worker. Otherwise, or if the workflow is paused, suspend the run.
+        With `is_short`, sleep in the worker. Otherwise, suspend the run.
         """
         context = self.context
-        is_short = is_short and not context.is_paused
         until = 0.0 if is_short else database_time(context) + seconds
         self._record_attempts(until)
         if is_short:

@@ -32,6 +32,7 @@ from django_durable.workflows.calls.sleep import database_time
 from django_durable.workflows.replay.records import Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, untimed, workflow_id
 from django_durable.workflows.runtime.driver import adrive
+from django_durable.workflows.runtime.gate import pass_gate
 
 LIMIT_HEADERS = {FORMAT_HEADER: 3}  # An older worker would make the attempt without waiting.
 RECHECK = 1.0  # seconds after which a call that isn't suspended notices a changed limit or a cancellation
@@ -60,10 +61,11 @@ def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
     """Wait until a rate limit allows a workflow's step to start. A long wait suspends the run."""
     known = _waiting.setdefault(context, {}).setdefault(request.key, WaitingCalls())
     using = context.using
-    is_gated = FORMAT_HEADER in context.run.headers
+    has_format = FORMAT_HEADER in context.run.headers
     # Limit the total time spent sleeping, because a run that is ahead in line may need this worker slot.
     suspends_at = time.monotonic() + settings().suspend_after
     while True:
+        yield from pass_gate(context)
         due: float | None = known.get_due(request.call)
         if not due or due <= database_time(context):
             due, limit = _ask(request, using)
@@ -71,9 +73,9 @@ def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
                 known.dues.pop(request.call, None)
                 known.expires = -math.inf  # The request may have moved the other waiters up.
                 return
-            if not is_gated:
+            if not has_format:
                 add_headers(context, LIMIT_HEADERS)
-                is_gated = True
+                has_format = True
             known.dues[request.call] = due
             known.limits.add(limit._replace(now=0.0))
             if context.is_async and time.monotonic() >= known.expires:
