@@ -21,6 +21,28 @@ LONGEST_INTERVAL = 365 * 24 * 3600.0
 FACTOR = 2.0
 
 
+class Retry(Exception):
+    """Raise this in a task or a step to be retried, regardless of `retry_on`. The retry uses one attempt.
+
+    That attempt starts `after` this delay, or by default after the usual back-off. If there are no attempts
+    left, it is an error like any other.
+    """
+
+    def __init__(self, after: timedelta | float | None = None) -> None:
+        if after is not None:
+            longest = timedelta(seconds=LONGEST_INTERVAL)
+            after = check_duration("the delay of Retry", after, maximum=longest).total_seconds()
+        super().__init__(after)
+        self.after = after
+
+    def __str__(self) -> str:
+        delay = "" if self.after is None else f" in {self.after:g} s"
+        return f"asked for another attempt{delay}, if max_attempts allows one"
+
+
+Retry.__module__ = "django_durable.tasks.attempts"  # Stored errors use this path, so it must never change.
+
+
 class Backoff(NamedTuple):
     """Delays that double from `first` to `longest` seconds. `jitter` shortens each by up to that fraction."""
 
@@ -74,10 +96,6 @@ class RetryPolicy:
             raise invalid("backoff", expected, self.backoff)
         check_number("jitter", self.jitter, 0, 1)
         object.__setattr__(self, "retry_on", _check_retry_on(self.retry_on))
-
-    def should_retry(self, attempt: int, error: BaseException) -> bool:
-        """Return whether to retry after `attempt` failed with `error`."""
-        return attempt < self.max_attempts and self.allows(error)
 
     def allows(self, error: BaseException) -> bool:
         """Return whether the error may be retried.

@@ -130,20 +130,10 @@ def test_every_delay_is_between_zero_and_max_interval(attempt, interval, factor,
         assert 0 <= delay <= 3600
 
 
-def test_retries_stop_at_max_attempts():
-    assert [RetryPolicy(max_attempts=3).should_retry(n, ValueError()) for n in (1, 2, 3, 4)] == [
-        True,
-        True,
-        False,
-        False,
-    ]
-    assert not RetryPolicy().should_retry(1, ValueError())
-
-
 def test_ordinary_exceptions_are_retried_by_default_but_system_exit_is_not():
     policy = RetryPolicy(max_attempts=2)
-    assert policy.should_retry(1, KeyError())
-    assert not policy.should_retry(1, SystemExit())
+    assert policy.allows(KeyError())
+    assert not policy.allows(SystemExit())
 
 
 @pytest.mark.parametrize(
@@ -151,24 +141,23 @@ def test_ordinary_exceptions_are_retried_by_default_but_system_exit_is_not():
 )
 def test_only_the_exception_types_in_retry_on_are_retried(types):
     policy = RetryPolicy(max_attempts=2, retry_on=types)
-    assert policy.should_retry(1, KeyError())
-    assert not policy.should_retry(1, ValueError())
-    assert not policy.should_retry(2, KeyError())
+    assert policy.allows(KeyError())
+    assert not policy.allows(ValueError())
 
 
 def test_an_empty_retry_on_disables_retries():
-    assert not RetryPolicy(max_attempts=2, retry_on=()).should_retry(1, ValueError())
+    assert not RetryPolicy(max_attempts=2, retry_on=()).allows(ValueError())
 
 
 def test_retry_on_accepts_a_predicate():
     policy = RetryPolicy(max_attempts=2, retry_on=lambda error: "busy" in str(error))
-    assert policy.should_retry(1, ValueError("busy"))
-    assert not policy.should_retry(1, ValueError("gone"))
+    assert policy.allows(ValueError("busy"))
+    assert not policy.allows(ValueError("gone"))
 
 
 def test_a_retry_predicate_that_raises_prevents_the_retry_and_adds_an_error_note():
     error = ValueError()
-    assert not RetryPolicy(max_attempts=2, retry_on=lambda error: 1 / 0).should_retry(1, error)
+    assert not RetryPolicy(max_attempts=2, retry_on=lambda error: 1 / 0).allows(error)
     assert error.__notes__ == ["not retried, because retry_on raised ZeroDivisionError"]
 
 

@@ -12,6 +12,7 @@ from uuid import uuid4
 
 from django.db.transaction import atomic
 
+from django_durable.core.retry import Retry
 from django_durable.database import routing
 from django_durable.database.retry import after_attempt
 from django_durable.exceptions import ControlFlow, Snooze, StepRetriesExhausted, StepTimeout
@@ -84,13 +85,16 @@ class StepCall:
             self.failures += 1
             self.errors = [*self.errors, error][-KEPT_ERRORS:]
             policy = self.step.retries
-            is_retryable = self.is_retryable(error)
-            if not (is_retryable and policy.should_retry(self.failures, error)):
+            has_attempts = self.failures < policy.max_attempts
+            is_requested = isinstance(error, Retry) and has_attempts
+            is_retryable = is_requested or (policy.max_attempts > 1 and self.is_retryable(error))
+            if not (is_retryable and has_attempts):
                 self.report_failure(error, None)
-                if is_retryable and self.failures >= max(policy.max_attempts, 2):
+                if is_retryable:
                     error = StepRetriesExhausted(self.step.name, self.errors, self.failures)
                 return self.finish(None, error)
-            delay = policy.delay(self.failures, error)
+            requested = error.after if isinstance(error, Retry) else None
+            delay = policy.delay(self.failures, error) if requested is None else requested
             self.report_failure(error, delay)
             yield from self.back_off(delay)
 
@@ -109,6 +113,8 @@ class StepCall:
         try:
             yield from self.wait_for_limit(*self.step.get_key_and_cost(*self.arguments))
         except Exception as error:
+            if (context := enclosing_workflow()) is not None and error is context.broken_by:
+                raise
             return error
         if not self.failures:
             self.restart_clock()
@@ -208,7 +214,7 @@ class StepCall:
         yield
 
     def is_retryable(self, error: BaseException) -> bool:
-        return True
+        return self.step.retries.allows(error)
 
     def back_off(self, seconds: float) -> Operation:
         """Wait before the next attempt."""

@@ -431,7 +431,7 @@ class AtomicStepCall(RecordedStepCall):
             raise
 
     def is_retryable(self, error: BaseException) -> bool:
-        return error is not self._unstorable
+        return error is not self._unstorable and super().is_retryable(error)
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
         if error is not None:
