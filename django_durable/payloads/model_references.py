@@ -16,7 +16,7 @@ from contextlib import contextmanager, nullcontext, suppress
 from contextvars import ContextVar
 from copy import deepcopy
 from dataclasses import dataclass
-from functools import partial
+from functools import cache, partial
 from io import BytesIO
 from typing import TYPE_CHECKING, Any, NoReturn, Protocol
 
@@ -324,9 +324,10 @@ def _name_key(model: type[models.Model], key: Any) -> dict[str, Any]:
     return dict.fromkeys(["pk", *names], fields[0].to_python(key))
 
 
-def list_key_names(model: type[models.Model]) -> list[str]:
+@cache
+def list_key_names(model: type[models.Model]) -> tuple[str, ...]:
     """Return the attributes of an instance that hold its primary key, or a part of it."""
-    return [field.attname for each in list_key_owners(model) for field in each._meta.pk_fields]
+    return tuple(field.attname for each in list_key_owners(model) for field in each._meta.pk_fields)
 
 
 def list_key_owners(model: type[models.Model]) -> list[type[models.Model]]:

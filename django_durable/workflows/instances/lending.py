@@ -6,6 +6,7 @@ used, so it is found wherever it is kept, even in a closure.
 
 from __future__ import annotations
 
+import marshal
 import threading
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator
@@ -150,7 +151,7 @@ class Lender:
 
     def _lend_argument(self, value: Any) -> Any:
         kind = type(value)  # isinstance() would fetch the row of a lazy instance.
-        if kind in IMMUTABLE:
+        if kind in IMMUTABLE or (kind in (dict, list) and _is_plain_data(value)):
             return value
         if issubclass(kind, Model):
             return self.lend(value)
@@ -205,6 +206,15 @@ def call_with_instances(function: Callable[..., Any], args: tuple[Any, ...], kwa
     with Lender(is_async=False) as lender:
         args, kwargs = lender.lend_arguments((args, kwargs))
         return function(*args, **kwargs)
+
+
+def _is_plain_data(value: Any) -> bool:
+    """Return whether the value consists only of built-in types. This is much faster than searching it."""
+    try:
+        marshal.dumps(value)
+    except ValueError:
+        return False
+    return True
 
 
 def _skip_immutable(values: Iterable[Any]) -> Iterator[Any]:

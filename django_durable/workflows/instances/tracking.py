@@ -30,6 +30,7 @@ from django_durable.payloads.baselines import (
     peek,
     set_baseline,
 )
+from django_durable.registry import steps
 
 UPDATE = re.compile(r'UPDATE "(.+?)" SET ')
 ASSIGNMENT = re.compile(r'(?:SET|,) "([^"]+)" = ')
@@ -69,7 +70,10 @@ class tracking_instances:
     __slots__ = ("_token",)
 
     def __enter__(self) -> None:
-        _connect()
+        if (
+            _connect.cache_info().currsize == 0 and _has_steps()
+        ):  # Without steps, no run needs to pay for this.
+            _connect()
         self._token = _lent.set({})
 
     def __exit__(self, *_: object) -> None:
@@ -80,6 +84,7 @@ def watch_refreshes(instance: Model) -> None:
     """From now on, notice when `refresh_from_db()` changes this instance."""
     lent = _lent.get()
     if lent is not None and (key := _get_key(instance)) is not None:
+        _connect()  # The step may have been declared after the run began.
         lent.setdefault(type(instance), defaultdict(WeakValueDictionary))[key][id(instance)] = instance
 
 
@@ -92,9 +97,13 @@ def note_statement(statement: str) -> None:
 
 @cache
 def _connect() -> None:
-    """Connect the receivers on first use, so that they cost nothing in a process that executes no runs."""
-    post_init.connect(_created)
-    post_save.connect(_saved)
+    post_init.connect(_created, weak=False)
+    post_save.connect(_saved, weak=False)
+
+
+def _has_steps() -> bool:
+    """Return whether the project has declared steps of its own."""
+    return any(not path.startswith("django_durable.") for path in steps.copy())
 
 
 def _created(sender: type[Model], instance: Model, **kwargs: Any) -> None:
