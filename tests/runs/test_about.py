@@ -311,7 +311,7 @@ def test_a_proxy_model_can_add_the_runs_attribute_to_another_apps_model(fulfil):
         meta = type("Meta", (), {"proxy": True, "app_label": "testapp"})
         return type(name, (account,), {"__module__": __name__, "Meta": meta, **attributes})
 
-    account = create_table("Account")
+    account = create_table("Login")
     proxies = [
         declare_proxy("Earlier"),
         declare_proxy("Member", runs=Runs(on_delete="cancel")),

@@ -32,7 +32,7 @@ from django_durable.payloads.baselines import (
 )
 from django_durable.registry import steps
 
-UPDATE = re.compile(r'UPDATE "(.+?)" SET ')
+UPDATE = re.compile(r'^UPDATE "(.+?)" SET ')
 ASSIGNMENT = re.compile(r'(?:SET|,) "([^"]+)" = ')
 
 # The instances that a run has lent to steps: model -> primary key -> id of the instance -> instance.
