@@ -9,14 +9,24 @@ import logging
 import math
 import signal
 import socket
+import struct
+import sys
 import threading
+import time
 import traceback
+from collections.abc import Iterator
 from contextlib import ExitStack, suppress
 from types import FrameType
 from typing import NamedTuple
 
 from django_durable import compat
 from django_durable.core.os_signals import SIGNALS, STOP_SIGNALS, fork_signals
+
+# Stop signals within this many seconds of the first are one request. A platform may signal every process, and
+# a wrapper such as `uv run` then forwards its own signal as well.
+SAME_REQUEST = 0.1
+SO_TIMESTAMP = 29  # Linux's socket option, which the socket module doesn't define
+TIMEVAL = struct.Struct("ll")  # seconds and microseconds
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -49,7 +59,8 @@ class StopRequests:
         self.wants_stop = False
         self.wants_force = False
         self.wants_stacks = False
-        self._signals: list[int] = []  # the stop signals whose handler has run
+        self._first_signal_at: float | None = None
+        self._last_signal: int | None = None
         self._installed: ExitStack | None = None
 
     def install(self) -> None:
@@ -63,7 +74,7 @@ class StopRequests:
             if not is_under_nohup:
                 previous_handler = signal.signal(number, self._received)
                 undo.callback(signal.signal, number, previous_handler or signal.SIG_DFL)
-        arrivals, doorbell = socket.socketpair()
+        arrivals, doorbell = _open_signal_sockets()
         thread = threading.Thread(target=self._count, args=[arrivals], name="durable-signals", daemon=True)
         thread.start()
         undo.callback(thread.join)
@@ -75,17 +86,17 @@ class StopRequests:
         undo.callback(signal.set_wakeup_fd, previous_fd)
 
     def _count(self, arrivals: socket.socket) -> None:
-        """Count the stop signals on a background thread, and force the worker to stop at the second one."""
-        stops = 0
+        """Count the stop signals on a background thread. One that isn't part of the first forces the stop."""
         with arrivals:
-            arrivals.setblocking(True)  # The project may have set a default timeout.
             # The socket gets a byte for every signal. The handler can miss one, because Python calls it only
             # once for all that arrive while native code holds the GIL.
-            while number := arrivals.recv(1):
-                if number[0] in STOP_SIGNALS:
-                    stops += 1
-                if stops > 1:
-                    self.force()
+            for number, arrived_at in _read_signals(arrivals):
+                if number in STOP_SIGNALS:
+                    self._last_signal = number
+                    if self._first_signal_at is None:
+                        self._first_signal_at = arrived_at
+                    elif abs(arrived_at - self._first_signal_at) > SAME_REQUEST:  # The clock may be set back.
+                        self.force()
                 self.wakeup.set()  # Let the main thread run the handler.
 
     def restore(self) -> None:
@@ -117,17 +128,46 @@ class StopRequests:
         """
         if not self.wants_force:
             return 0
-        return 128 + self._signals[-1] if self._signals else 1
+        return 1 if self._last_signal is None else 128 + self._last_signal
 
     def _received(self, number: int, frame: FrameType | None) -> None:
         if number in STOP_SIGNALS:
-            self._signals.append(number)
             self.wants_stop = True
-            if len(self._signals) > 1:
-                self.force()
         else:
             self.wants_stacks = True
         self.wakeup.set()
+
+
+def _open_signal_sockets() -> tuple[socket.socket, socket.socket]:
+    """Return a socket from which to read the numbers of signals, and one to which Python writes them.
+
+    On Linux, the kernel notes when each was written. They may be read much later, and all at once, if native
+    code holds the GIL or the machine is busy.
+    """
+    if sys.platform == "linux":
+        reader, writer = socket.socketpair(type=socket.SOCK_SEQPACKET)
+        with suppress(OSError):  # A sandbox may not support it.
+            reader.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMP, True)
+    else:
+        reader, writer = socket.socketpair()
+    reader.setblocking(True)  # The project may have set a default timeout.
+    return reader, writer
+
+
+def _read_signals(reader: socket.socket) -> Iterator[tuple[int, float]]:
+    """Yield the number of each signal and the time at which it arrived, until the socket is shut down."""
+    while True:
+        if sys.platform == "linux":
+            number, timestamps, _, _ = reader.recvmsg(1, socket.CMSG_SPACE(TIMEVAL.size))
+        else:
+            number, timestamps = reader.recv(1), []
+        if not number:
+            return
+        if timestamps:
+            seconds, microseconds = TIMEVAL.unpack(timestamps[0][2])
+            yield number[0], seconds + microseconds / 1_000_000
+        else:
+            yield number[0], time.monotonic()
 
 
 def log_stacks() -> None:

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import os
 import signal
+import time
 
 from django_durable import Status
 from django_durable.models import Executor, WorkflowStatus
+from django_durable.worker.signals import SAME_REQUEST
 from tests.lifecycle.workers import LONGEST, are_all, open_gate, until
 from tests.testapp.lifecycle_workflows import gated, six_steps
 from tests.testapp.models import Probe
@@ -63,6 +65,7 @@ def test_a_second_signal_ends_all_processes_at_once_and_releases_their_runs(star
     until(lambda: Probe.objects.filter(ev="enter").count() == 2)
     parent.send(signal.SIGTERM)
     until(lambda: parent.lines.count("Stopping: 1 runs") == 2)
+    time.sleep(SAME_REQUEST)
     parent.send(signal.SIGTERM)
     assert parent.wait() == 143
     assert set(WorkflowStatus.objects.values_list("status", "claims")) == {(Status.ENQUEUED, 0)}

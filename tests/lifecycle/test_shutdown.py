@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import signal
 import time
 
@@ -9,8 +10,9 @@ import pytest
 
 from django_durable import Status, control
 from django_durable.models import Executor, Queue, WorkflowStatus
+from django_durable.worker.signals import SAME_REQUEST
 from tests.lifecycle.workers import LEASE, are_all, hits, open_gate, until
-from tests.testapp.lifecycle_workflows import gated, six_steps
+from tests.testapp.lifecycle_workflows import gated, only_gate, six_steps
 from tests.testapp.models import Probe
 
 STORM = [0.0, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1.0, 1.2, 1.5]
@@ -64,11 +66,40 @@ def test_a_second_signal_releases_the_runs_at_once(start, number, code):
     until(lambda: entered() == 1)
     worker.send(number)
     worker.says("Stopping: 1 runs")
+    time.sleep(SAME_REQUEST)
     began = time.monotonic()
     worker.send(number)
     assert worker.wait() == code
     assert time.monotonic() - began < 5
     assert columns("status", "claims") == [(Status.ENQUEUED, 0)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("send", [os.kill, os.killpg], ids=["one process", "every process"])
+@pytest.mark.parametrize(
+    "arguments",
+    [[], ["--processes=2"], ["--processes=2", "--preload"], ["--processes=1", "--reload"]],
+    ids=" ".join,
+)
+@pytest.mark.parametrize(("is_forced", "code"), [(False, 0), (True, 143)])
+def test_a_repeated_signal_lets_runs_finish_and_a_later_one_forces_the_stop(
+    start, send, arguments, is_forced, code
+):
+    run = only_gate.enqueue("g")
+    worker = start("--shutdown-timeout=60", *arguments)
+    until(lambda: entered() == 1)
+    send(worker.pid, signal.SIGTERM)
+    time.sleep(0.01)  # Otherwise the kernel may merge the two.
+    send(worker.pid, signal.SIGTERM)
+    worker.says("Stopping: 1 runs")
+    time.sleep(5 * SAME_REQUEST)  # A supervisor would have passed on a forced stop by now.
+    assert run.status == Status.PENDING
+    if is_forced:
+        send(worker.pid, signal.SIGTERM)
+    else:
+        open_gate("g")
+    assert worker.wait() == code
+    assert run.status == (Status.ENQUEUED if is_forced else Status.SUCCESS)
 
 
 def test_the_lease_is_renewed_throughout_a_graceful_shutdown(start):

@@ -65,6 +65,11 @@ def gated(gate: str) -> list[str]:
     return [trace("before"), pass_gate(gate), trace("behind")]
 
 
+@workflow(name="lifecycle.only_gate")
+def only_gate(gate: str) -> str:
+    return pass_gate(gate)
+
+
 @workflow(name="lifecycle.gated_books")
 def gated_books(gate: str) -> str:
     """Between the gate and the end, one atomic step."""

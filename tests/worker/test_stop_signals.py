@@ -1,11 +1,14 @@
-"""The first stop signal starts a graceful shutdown, and the second forces it."""
+"""The first stop signal starts a graceful shutdown, and a later one forces it."""
 
 from __future__ import annotations
 
 import ctypes
+import operator
 import os
 import signal
+import sys
 import threading
+import time
 from collections.abc import Iterator
 
 import pytest
@@ -14,7 +17,7 @@ from django_durable.worker.signals import StopRequests
 from tests.lifecycle.workers import until
 
 SECONDS = 30
-
+LATER = 0.15  # seconds after which a signal is a new request
 
 CODES = [(signal.SIGTERM, 143), (signal.SIGINT, 130), (signal.SIGHUP, 129)]
 
@@ -32,9 +35,21 @@ class TestStopRequests:
         os.kill(os.getpid(), number)
         assert requests.wakeup.wait(SECONDS)
         assert (requests.wants_stop, requests.wants_force, requests.exit_code) == (True, False, 0)
+        time.sleep(LATER)
         os.kill(os.getpid(), number)
-        assert requests.wakeup.wait(SECONDS)
-        assert (requests.wants_force, requests.exit_code) == (True, code)
+        until(lambda: requests.wants_force, SECONDS)
+        assert requests.exit_code == code
+
+    @pytest.mark.parametrize("second", [signal.SIGTERM, signal.SIGHUP])
+    def test_signals_that_arrive_together_count_as_one(self, requests, second):
+        signal.raise_signal(signal.SIGTERM)
+        signal.raise_signal(second)
+        requests.restore()  # This waits until both have been counted.
+        assert (requests.wants_stop, requests.wants_force, requests.exit_code) == (True, False, 0)
+
+    def test_a_steady_stream_of_signals_forces_the_stop(self, requests):
+        until(lambda: requests.wants_force or signal.raise_signal(signal.SIGINT), SECONDS)
+        assert requests.exit_code == 130
 
     def test_a_signal_that_another_thread_receives_wakes_the_main_thread(self, requests):
         sender = threading.Timer(0.05, lambda: signal.pthread_kill(threading.get_ident(), signal.SIGTERM))
@@ -43,12 +58,17 @@ class TestStopRequests:
         sender.join()
         assert (requests.wants_stop, requests.wants_force) == (True, False)
 
-    def test_a_second_sigterm_forces_shutdown_even_if_both_arrive_while_c_code_holds_the_gil(self, requests):
-        # Each signal is delivered before raise() returns, and no Python code runs between the two calls.
-        send = getattr(ctypes.PyDLL(None), "raise")
-        assert list(map(send, [int(signal.SIGTERM)] * 2)) == [0, 0]
-        until(lambda: requests.wants_force, SECONDS)
-        assert requests.exit_code == 143
+    @pytest.mark.skipif(sys.platform != "linux", reason="Only Linux notes when a signal arrived.")
+    @pytest.mark.parametrize(("gap", "code"), [(0, 0), (LATER, 143)])
+    def test_signals_are_timed_by_their_arrival_while_c_code_holds_the_gil(self, requests, gap, code):
+        libc = ctypes.PyDLL(None)
+        send = getattr(libc, "raise")
+        # Each signal is delivered before raise() returns, and no Python code runs between these calls.
+        calls = [send, libc.usleep, send, libc.usleep]
+        arguments = [int(signal.SIGTERM), int(gap * 1e6), int(signal.SIGTERM), int(LATER * 1e6)]
+        assert list(map(operator.call, calls, arguments)) == [0] * 4
+        requests.restore()
+        assert (requests.wants_stop, requests.exit_code) == (True, code)
 
     def test_one_sigterm_after_calling_stop_does_not_force_shutdown(self, requests):
         requests.stop()
