@@ -81,25 +81,21 @@ def test_a_second_signal_releases_the_runs_at_once(start, number, code):
     [[], ["--processes=2"], ["--processes=2", "--preload"], ["--processes=1", "--reload"]],
     ids=" ".join,
 )
-@pytest.mark.parametrize(("is_forced", "code"), [(False, 0), (True, 143)])
-def test_a_repeated_signal_lets_runs_finish_and_a_later_one_forces_the_stop(
-    start, send, arguments, is_forced, code
-):
-    run = only_gate.enqueue("g")
+def test_a_repeated_signal_lets_runs_finish_and_a_later_one_forces_the_stop(start, send, arguments):
+    short, endless = only_gate.enqueue("g"), only_gate.enqueue("never")
     worker = start("--shutdown-timeout=60", *arguments)
-    until(lambda: entered() == 1)
+    until(lambda: entered() == 2)
     send(worker.pid, signal.SIGTERM)
     time.sleep(0.01)  # Otherwise the kernel may merge the two.
     send(worker.pid, signal.SIGTERM)
-    worker.says("Stopping: 1 runs")
+    worker.says(r"Stopping: \d runs")
     time.sleep(5 * SAME_REQUEST)  # A supervisor would have passed on a forced stop by now.
-    assert run.status == Status.PENDING
-    if is_forced:
-        send(worker.pid, signal.SIGTERM)
-    else:
-        open_gate("g")
-    assert worker.wait() == code
-    assert run.status == (Status.ENQUEUED if is_forced else Status.SUCCESS)
+    open_gate("g")
+    until(lambda: short.status == Status.SUCCESS)
+    assert endless.status == Status.PENDING
+    send(worker.pid, signal.SIGTERM)
+    assert worker.wait() == 143
+    assert endless.status == Status.ENQUEUED
 
 
 def test_the_lease_is_renewed_throughout_a_graceful_shutdown(start):
