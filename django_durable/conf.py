@@ -164,6 +164,11 @@ def _parse_retention(given: Mapping[Any, object]) -> dict[str, Any]:
     return periods
 
 
+def is_given(key: str) -> bool:
+    """Return whether the project sets DURABLE[key], even if only to the default value."""
+    return key in getattr(django_settings, "DURABLE", {})
+
+
 def is_eager_configured() -> bool:
     """Return whether DURABLE["EAGER"] is on. This never raises, so that system checks can report errors."""
     given = getattr(django_settings, "DURABLE", {})

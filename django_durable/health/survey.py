@@ -20,6 +20,7 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from django_durable.core.crashes import ALONE_AFTER
 from django_durable.core.durations import in_words
 from django_durable.core.obstacles import MAX_INTERRUPTIONS, Obstacle
 from django_durable.core.states import APPROVAL, PARKED, UNDO_FAILED, WITHOUT_CODE, Status
@@ -38,6 +39,7 @@ from django_durable.diagnostics.stats import (
     has_status,
     queues_at_work,
 )
+from django_durable.diagnostics.suspects import find_suspects
 from django_durable.diagnostics.triggers import explain_missing_triggers
 from django_durable.diagnostics.waiting import explain_pause, reasons_in_brief, why_queue_waits
 from django_durable.exceptions import InvalidOption
@@ -53,6 +55,7 @@ MAX_AGE = timedelta(minutes=15)  # the default for how long a run may wait for a
 # Schedules and timeouts need no free slot, so one that is this late is blocked.
 OVERDUE = timedelta(minutes=1)
 MAX_EXAMINED = 10_000  # the maximum number of runs that are examined for each status
+MAX_SUSPECTS = 10  # how many are named; every run of a worker that keeps crashing becomes one
 ALL = 1_000_000_000
 SECOND = timedelta(seconds=1)
 LOST_WORKER = "lost_worker"
@@ -152,6 +155,7 @@ class Survey:
             *self._find_code_that_does_not_stop(),
             *self._find_obstacles(),
             *self._find_interrupted_runs(),
+            *self._find_suspects(),
             *self._find_missing_code(),
             *self._find_failed_undos(),
             *self._find_quarantined_runs(),
@@ -335,6 +339,18 @@ class Survey:
             )
             todo = _("raise --shutdown-timeout, restart workers less often, or split the work into steps.")
             yield Problem("interrupted", Severity.STUCK, text % {"id": run}, todo, run=run)
+
+    def _find_suspects(self) -> Iterator[Problem]:
+        """Report runs that have lost their worker repeatedly, and may be what kills it."""
+        suspects = find_suspects([queue.name for queue in self._busy_queues], self.most, self.using)
+        for run, name, crashes in suspects.values_list("pk", "name", "crashes")[:MAX_SUSPECTS]:
+            text = _("Run '%(id)s' (%(name)s) has lost its worker %(count)s times, and may be the cause.")
+            text %= {"id": run, "name": name, "count": crashes}
+            if crashes <= ALONE_AFTER:  # The workers are still telling the suspects apart.
+                yield Problem("suspect", Severity.NOTICE, text, run=run)
+            else:
+                todo = _("check whether it uses too much memory, and cancel it if so.")
+                yield Problem("suspect", Severity.STUCK, text, todo, run=run)
 
     def _find_missing_code(self) -> Iterator[Problem]:
         """Report runs that can't continue because the workers' code for them is missing or incompatible."""

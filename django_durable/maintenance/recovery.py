@@ -6,6 +6,7 @@ then locks the row, requeues the runs in batches, and deletes the row.
 
 from __future__ import annotations
 
+import json
 import logging
 import math
 import time
@@ -23,6 +24,7 @@ from django_durable.database.errors import ErrorKind, classify_error
 from django_durable.database.locks import report_lock
 from django_durable.database.notifications import notify_workers
 from django_durable.database.statements import uuid_array
+from django_durable.maintenance.culprits import examine_crash
 from django_durable.models import Executor
 from django_durable.models.executor import LOST_WORKERS_KEPT
 from django_durable.models.transitions import announce, skipping_refused_runs
@@ -202,16 +204,20 @@ class Recovery:
 
 
 def requeue_runs(
-    executor: UUID, batch: int, using: str, *, refused: Sequence[str] = ()
+    executor: UUID, batch: int, using: str, *, refused: Sequence[str] = (), is_simulated: bool = False
 ) -> list[tuple[str, str]]:
     """Requeue a batch of a worker's runs, and return (run id, new status) pairs.
 
-    A run that has lost its worker too often is quarantined instead. Call this inside a transaction.
+    A run that has lost its worker too often, or is the culprit, is quarantined instead. Call this inside a
+    transaction.
     """
+    findings = examine_crash(executor, using, is_simulated=is_simulated)
     params = {
         "executor": executor,
         "batch": batch,
         "max_claims": settings().max_recovery_attempts + 1,
+        "culprits": findings.culprits,
+        "evidence": json.dumps({run: {"evidence": each} for run, each in findings.evidence.items()}),
         "refused": list(refused),  # runs to skip, because a signal receiver has rejected the change
     }
     rows = statements.fetch("update_runs_of_crashed", params, using)

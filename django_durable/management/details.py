@@ -11,7 +11,7 @@ from django_durable import control
 from django_durable.core.durations import in_words
 from django_durable.core.header_keys import FOLLOWS_HEADER, OCCURRENCE_HEADER
 from django_durable.core.record_names import CURSOR, GIVEN_UP, RETRIES, WAITS
-from django_durable.core.states import LABELS, Status
+from django_durable.core.states import LABELS, PARKED, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.diagnostics.payloads import Payload, Retries, parse_retries
@@ -20,10 +20,12 @@ from django_durable.diagnostics.reasons import (
     Cause,
     Reason,
     describe_cancellation,
+    describe_crashes,
     format_error_type,
     has_timed_out,
 )
 from django_durable.diagnostics.stats import QueueAtWork
+from django_durable.diagnostics.suspects import count_suspected_crashes
 from django_durable.inspection.history import (
     LAST_STEP,
     History,
@@ -95,6 +97,7 @@ def describe_run(run: Any) -> Iterator[str]:
         worker = Executor.objects.using(run._state.db).filter(pk=worker_id).first()
         label = "worker" if run.executor_id else "last worker"
         yield printable(f"{label}: {worker or f'{worker_id} (no longer running)'}")
+    yield from _format_crashes(history)
     yield from _format_reasons(reasons)
     if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
         yield f"progress: {percent} %"
@@ -132,6 +135,18 @@ def format_status(run: WorkflowStatus, reasons: Sequence[Reason]) -> str:
     if any(reason.cause == Cause.RETRY for reason in reasons):
         return "Retrying"
     return "Timed out" if has_timed_out(run) else LABELS[Status(run.status)]
+
+
+def _format_crashes(history: History) -> Iterator[str]:
+    """Yield a line that says how often the run has lost its worker, if it ever has."""
+    run = history.run
+    events = [entry.get("event") for entry in history.activity]
+    if run.status == PARKED:
+        yield f"{describe_crashes(run.claims, events[-1] if events else None)}."
+    elif crashes := count_suspected_crashes(run, history.using):
+        yield f"Lost its worker {crashes} times, and is suspected of causing these crashes."
+    elif crashes := events.count("recover") + events.count("park"):
+        yield f"Lost its worker {pluralize(crashes, 'time')}."
 
 
 def _format_reasons(reasons: Sequence[Reason], indent: str = "") -> Iterator[str]:

@@ -267,7 +267,7 @@ def _claim_ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[
 def _recover_crashed(executor: UUID, using: str) -> None:
     """Recover the runs that `crash_at` left behind, as another worker would."""
     with transaction.atomic(using=using):
-        requeue_runs(executor, MAX_EXECUTIONS, using)
+        requeue_runs(executor, MAX_EXECUTIONS, using, is_simulated=True)
 
 
 @contextmanager

@@ -37,6 +37,7 @@ from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import OutageLog, ServiceThread
+from django_durable.worker.services.excuses import ExcuseSuspects
 from django_durable.worker.services.heartbeat import BackupHeartbeat, Heartbeat, Registration
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.login import RetryLogin
@@ -129,6 +130,7 @@ class WorkerThreads:
             on_superseded=lambda: self.poller.stray_runs.search_soon(),
         )
         self.ownership = CheckOwnership(self.slots, using)
+        self.excuses = ExcuseSuspects(using)
         self.heartbeat = Heartbeat(
             _build_registration(options, settings),
             options.heartbeat_file,
@@ -136,6 +138,7 @@ class WorkerThreads:
             is_stuck=self._needs_restart,
             can_write=lambda: self.can_write,
             list_steps=self.slots.list_long_steps,
+            on_outage_loss=self.excuses.excuse_loss,
         )
         self.served_queues = ServedQueues(
             using,
@@ -181,6 +184,10 @@ class WorkerThreads:
         """Stop claiming runs, and requeue those that were claimed but haven't started."""
         self._is_closing = True
         self.poller.close()
+        if (executor := self.heartbeat.executor) is not None:
+            self.excuses.excuse_loss(
+                executor
+            )  # The platform may kill this worker before its runs have ended.
         # Maintenance keeps running, because it enforces the deadlines of the remaining runs.
         if "listener" in self.service_threads:
             self.service_threads["listener"].ask_to_stop()
@@ -237,7 +244,7 @@ class WorkerThreads:
             needs_connection=True,
             on_outage=self._heartbeat_interrupted,
         )
-        services = [self.loop, self.served_queues, self.poller.notifier, self.poller.stray_runs]
+        services = [self.loop, self.served_queues, self.poller.notifier, self.poller.stray_runs, self.excuses]
         services += [BackupHeartbeat(self.heartbeat, pause, has_runs=lambda: bool(self.slots.active))]
         yield thread("poller", *services, longest_pause=1.0, needs_connection=True)
         if self.options.maintains:
@@ -302,6 +309,7 @@ class WorkerThreads:
             notify_workers(self.using)  # Another worker has to handle the run.
 
     def _claimed(self, runs: list[Run]) -> None:
+        self.excuses.record_started(runs)
         timeouts = [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]
         if timeouts:
             self._expect_timer(min(timeouts) / 1_000_000)

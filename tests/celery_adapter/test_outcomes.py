@@ -390,6 +390,31 @@ def test_a_killed_task_is_repeated_with_growing_pauses(
     assert calls == ["refund"]
 
 
+def test_redeliveries_are_not_cut_short_by_early_quarantine(task, attempt_step):
+    @task(acks_late=True, reject_on_worker_lost=True)
+    def charge():
+        pass
+
+    place_order(charge)
+    with fail_step(attempt_step, DEATH, times=12):
+        for _ in range(13):
+            drain()
+            shift(timedelta(minutes=2))
+    assert calls == ["ship"]
+
+
+def test_a_task_that_keeps_killing_its_worker_is_quarantined_early(task):
+    @task()
+    def charge():
+        calls.append("crash")
+        die()
+
+    result = place_order(charge)
+    drain()
+    assert retrieve(result.id).status == "MAX_RECOVERY_ATTEMPTS_EXCEEDED"
+    assert calls == ["crash"] * 9 + ["refund"]
+
+
 def query_in_outage():
     lose_connection()
     connection.cursor().execute("SELECT 1")

@@ -68,6 +68,7 @@ def owner(run: Run) -> UUID:
 
 def recover(executor: UUID) -> list[tuple[Any, ...]]:
     lost = {"executor": executor, "batch": 100, "max_claims": 101, "refused": []}
+    lost |= {"culprits": [], "evidence": "{}"}
     return statements.fetch("update_runs_of_crashed", lost, USING)
 
 

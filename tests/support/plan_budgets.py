@@ -358,8 +358,11 @@ MAINTENANCE = {
     ),
     "delete_worker": Wanted({"executor": ME}, 50),
     "update_runs_of_crashed": Wanted(
-        {"executor": ME, "batch": 100, "max_claims": 5, "refused": []}, 400, sorts=True
+        {"executor": ME, "batch": 100, "max_claims": 5, "refused": [], "culprits": [], "evidence": "{}"},
+        400,
+        sorts=True,
     ),
+    "update_excused": Wanted({"id": IDS[0], "executor": str(ME)}),
     "lock_old_runs": Wanted({"status": "SUCCESS", "after": None, "age": timedelta(30), "batch": 100}, 500),
     "lock_runs_past_keep": Wanted({"after": None, "age": timedelta(30), "batch": 100}, 500),
     "select_pruning_range": Wanted(
@@ -398,6 +401,7 @@ NOT_EXPLAINED = {
     "update_discarded": "is sent once, to a copy of a database that has no workers",
     "select_overdue_runs": "reads the runs that are due, for a health check",
     "select_unrecovered_runs": "reads the runs that have a worker, for a health check",
+    "select_reclaimed_runs": "reads the runs that have a worker, and others up to a bound",
     "select_interrupted_runs": "reads the runs that have a worker, for a health check",
     **dict.fromkeys(
         ("update_run_times", "update_start_times", "update_step_times"), "in tests, time passes for all rows"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+import signal
 import time
 from importlib import import_module
 
@@ -63,6 +64,13 @@ def six_steps() -> list[str]:
 def gated(gate: str) -> list[str]:
     """One step before the gate, and one behind it."""
     return [trace("before"), pass_gate(gate), trace("behind")]
+
+
+@workflow(name="lifecycle.killer")
+def killer() -> None:
+    trace("before")
+    Probe.note(str(workflow_id()), "kill")
+    os.kill(os.getpid(), signal.SIGKILL)
 
 
 @workflow(name="lifecycle.only_gate")

@@ -60,6 +60,7 @@ from django_durable.diagnostics.reasons import (
     format_time,
     has_timed_out,
 )
+from django_durable.diagnostics.suspects import count_suspected_crashes
 from django_durable.diagnostics.waiting import is_held, why_waiting
 from django_durable.exceptions.messages import is_written_call
 from django_durable.inspection.history import (
@@ -232,7 +233,7 @@ class RunPage:
             # The headline is shown right after the status badge, so don't repeat the badge's text.
             "headline": self._write_headline().removeprefix(strip_tags(status)).lstrip(": "),
             "has_code": run.name in workflows,
-            "problems": problems,
+            "problems": [*self._describe_suspicion(), *problems],
             "reasons": ReasonsOnPage(self.links, may_pause=may(request, "pause_queue")).shown(reasons),
             "buttons": self._list_buttons(),
             "pause_url": self._link_to_pause(),
@@ -340,6 +341,15 @@ class RunPage:
         if history.calls and not (last_call := history.calls[-1]).child:
             return _("for %(duration)s since %(step)s") % {**words, "step": describe_call(last_call.name)[0]}
         return _("for %(duration)s") % words
+
+    def _describe_suspicion(self) -> Iterator[FailureNotice]:
+        if crashes := count_suspected_crashes(self.run, self.using):
+            outlook = _(
+                "It has lost its worker %(count)s times. It may be the cause, for example by using too much "
+                "memory, or it may only have been running at the same time. If it keeps crashing workers on "
+                "its own, it will be quarantined."
+            )
+            yield FailureNotice(_("Suspected of crashing its workers"), None, outlook % {"count": crashes})
 
     def _list_problems(self) -> Iterator[FailureNotice]:
         run, history = self.run, self._current

@@ -1,15 +1,17 @@
--- Requeue the runs of a lost executor at their old positions, and park those that have crashed too often.
--- Both get an entry in their activity. Runs that were cancelled while it executed them stop counting toward
--- limits.
+-- Requeue the runs of a lost executor at their old positions, and park the `culprits` and those that have crashed too
+-- often. Both get an entry in their activity. `evidence` maps run ids to additions to that entry. Those runs go first,
+-- because their evidence lists the executor's other runs. Runs that were cancelled while it executed them stop
+-- counting toward limits.
 --   indexes    durable_owned, durable_executor_pkey, durable_waiters, durable_wait_topics
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; a run whose outcome is being written is left to the next pass
 --   returns    id, status of each requeued or parked run
 WITH owned AS MATERIALIZED (
-    SELECT w.id, w.seq, w.claim_token, w.claims > %(max_claims)s AS exceeds_crash_limit
+    SELECT w.id, w.seq, w.claim_token,
+        w.claims > %(max_claims)s OR w.id = ANY(%(culprits)s::text[]) AS exceeds_crash_limit
     FROM durable_workflow_status AS w
     WHERE w.executor_id = %(executor)s AND w.id <> ALL(%(refused)s::text[])
-        AND (w.claims <= %(max_claims)s OR {{can_wake_waiters}})
-    ORDER BY w.id || ''
+        AND (w.claims <= %(max_claims)s AND w.id <> ALL(%(culprits)s::text[]) OR {{can_wake_waiters}})
+    ORDER BY %(evidence)s::jsonb -> w.id IS NULL, w.id || ''
     LIMIT %(batch)s
     FOR NO KEY UPDATE SKIP LOCKED
 ), lost AS (
@@ -42,10 +44,10 @@ WITH owned AS MATERIALIZED (
 ), returned AS (
     UPDATE durable_workflow_status AS w
     SET {{enqueued_columns}}, started_at = NULL, expires_at = NULL, claim_seq = NULL, {{unclaimed_columns}},
-        activity = {{earlier_activity}} || jsonb_build_object(
+        activity = {{earlier_activity}} || (jsonb_build_object(
             'event', 'recover', 'at', clock_timestamp(), 'started_at', w.started_at, 'worker', (SELECT lost.name FROM lost),
             'heartbeat_at', (SELECT lost.heartbeat_at FROM lost)
-        )
+        ) || coalesce(%(evidence)s::jsonb -> w.id, '{}'))
     FROM place
     WHERE w.id = ANY(ARRAY[place.id])
         AND w.claim_token = place.claim_token

@@ -3,7 +3,8 @@
 When one run crashes a worker, all of that worker's runs go back to their old positions in the queue. They
 could then be claimed together and crash together until all were quarantined. So a run that has been through
 repeated crashes is a *suspect*, and a worker executes only a few suspects at a time, fewer after each crash.
-On its last attempt, a run is the only suspect in its worker.
+After ALONE_AFTER crashes, or on its last attempt, a run is the only suspect in its worker. What follows if it
+crashes again is decided in `maintenance.culprits`.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ import time
 from collections.abc import Callable
 
 from django_durable.conf import settings
+from django_durable.core.crashes import ALONE_AFTER, SUSPECT_AFTER
 from django_durable.core.run import Deferred, Run
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
@@ -20,8 +22,6 @@ from django_durable.runs.writes import Ending
 THROUGHPUT_SAMPLE = 0.1  # minimum seconds per sample, because runs end in batches
 EARLY_SAMPLE_RUNS = 100  # While the rate is unknown, a sample ends early after this many runs.
 
-SUSPECT_AFTER = 2  # crashes; a single one is more likely a deploy or a failed host
-ALONE_AFTER = 6
 SHRINK = 4  # Each crash divides the number of suspects that may execute together by this factor.
 PATIENCE = 30.0  # seconds for which running suspects may keep the worker from claiming other runs
 

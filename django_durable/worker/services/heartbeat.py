@@ -61,6 +61,7 @@ class Heartbeat(Service):
         is_stuck: Callable[[], bool] = lambda: False,
         can_write: Callable[[], bool] = lambda: True,
         list_steps: Callable[[], Mapping[str, object]] = dict,
+        on_outage_loss: Callable[[UUID], None] = lambda executor: None,
     ) -> None:
         self.registration = registration
         self.beat_file = beat_file
@@ -68,6 +69,7 @@ class Heartbeat(Service):
         self.is_stuck = is_stuck
         self.can_write = can_write
         self.list_steps = list_steps
+        self.on_outage_loss = on_outage_loss  # called with this process's former id
         self.trusted_until = 0.0
         self._executor: UUID | None = None
         self._logger = logger if registration.is_worker else start_logger
@@ -115,6 +117,8 @@ class Heartbeat(Service):
             is_renewed = self._renew(former)
             if not is_renewed:
                 executor = None
+                if self._met_outage:
+                    self.on_outage_loss(former)
         if executor is None:
             self.trusted_until = 0.0
             executor = uuid4()
