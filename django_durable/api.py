@@ -102,18 +102,17 @@ def _read_clock() -> datetime:
 
 def send(
     workflow_id: str | Handle, message: Any, topic: str | None = None, *, idempotency_key: str | None = None
-) -> None:
+) -> bool:
     """Send a message to a run, as part of the caller's transaction.
 
-    Inside a workflow function, this is a recorded step. A second message with the same idempotency key is
-    ignored. Raise WorkflowNotFound if the run does not exist.
+    Return False if the run has ended, and so won't receive the message unless it is restarted. Inside a
+    workflow function, this is a recorded step. A second message with the same idempotency key is ignored.
+    Raise WorkflowNotFound if the run does not exist.
     """
     from django_durable.workflows.calls import messages
     from django_durable.workflows.calls.handle import get_address
 
-    return perform(
-        "send()", lambda: messages.send([get_address(workflow_id)], message, topic, idempotency_key)
-    )
+    return perform("send()", lambda: messages.send(get_address(workflow_id), message, topic, idempotency_key))
 
 
 def send_many(
@@ -128,7 +127,7 @@ def send_many(
     from django_durable.workflows.calls.handle import get_addresses
 
     runs = get_addresses(workflow_ids)
-    return perform("send_many()", lambda: messages.send(runs, message, topic, idempotency_key))
+    return perform("send_many()", lambda: messages.send_many(runs, message, topic, idempotency_key))
 
 
 def recv(topic: str | None = None, timeout: timedelta | float | None = None) -> Any:

@@ -29,6 +29,7 @@ def comes(kind, other):
         send("w", "hello", "t")
     elif kind == "message from a body":
         message = {"topic": "t", "payload": "1", "idempotency_key": None, "receivers": ["w"]}
+        message["late_output"] = "false"
         assert write(change(other, "insert_sent_messages", message, topic="message t", recipients=["w"]))
     elif kind == "event":
         assert write(change(other, "insert_event", EVENT, topic="event other key"))

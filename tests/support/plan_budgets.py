@@ -311,7 +311,7 @@ WAITS = {
 }
 MAILBOX = {
     "insert_messages": Wanted(MESSAGE, 400, inserts=True),
-    "insert_sent_messages": Wanted({**CALL, **MESSAGE}, 600),
+    "insert_sent_messages": Wanted({**CALL, **MESSAGE, "late_output": "false"}, 600),
     "lock_free_receivers": Wanted({"ids": IDS, "writers": IDS, "has_keys": [True, False] * 10}, 400),
     "insert_event": Wanted({**CALL, "key": "key", **VALUE}, inserts=True),
     "insert_stream_value": Wanted({**CALL, "id": "ended7", "key": "log", **VALUE, "closes": False}),

@@ -38,10 +38,26 @@ ENDED = (
 logger = logging.getLogger("django_durable.send")
 
 
-def send(
+def send(run: RunAddress, message: Any, topic: str | None, idempotency_key: str | None) -> DurableCall:
+    """Send the message to a run, and return whether that run could still receive it."""
+    return _send([run], message, topic, idempotency_key, has_answer=True)
+
+
+def send_many(
     runs: Sequence[RunAddress], message: Any, topic: str | None, idempotency_key: str | None
 ) -> DurableCall:
     """Send the message to all the runs. If one is missing, send nothing and raise WorkflowNotFound."""
+    return _send(runs, message, topic, idempotency_key, has_answer=False)
+
+
+def _send(
+    runs: Sequence[RunAddress],
+    message: Any,
+    topic: str | None,
+    idempotency_key: str | None,
+    *,
+    has_answer: bool,
+) -> DurableCall:
     check_identifier("topic", topic, optional=True)
     check_identifier("idempotency key", idempotency_key, optional=True)
     ids = sorted({check_identifier("run id", run.id) for run in runs})
@@ -52,26 +68,43 @@ def send(
         "serialization": tag,
         "idempotency_key": idempotency_key,
     }
+
+    def to_answer(could_receive: bool | None) -> bool | None:
+        # The records of version 0.6.0 and earlier hold None, and count as delivered.
+        return could_receive is not False if has_answer else None
+
     context = current_workflow()
     if context is None:
-        return records.at_once(lambda: base.guarded(lambda: _deliver(runs, row), own_row_first=False))
+        deliver = partial(base.guarded, partial(_deliver, runs, row), own_row_first=False)
+        return records.converted(records.at_once(deliver), to_answer)
 
-    def write(number: int) -> None:
+    def write(number: int) -> Any:
+        tag = context.run.serialization
+        outputs = {
+            "output": serializer.encode(to_answer(True), "the result", tag),
+            "late_output": serializer.encode(to_answer(False), "the result", tag),
+        }
         change = base.build_change(context, number, SEND, "insert_sent_messages", {**row, "receivers": ids})
         wakes = f"message {row['topic']}" if ids else None
-        recipients = context.commit(change._replace(topic=wakes, recipients=ids, queue=context.run.queue))
+        change = change._replace(
+            params={**change.params, **outputs}, topic=wakes, recipients=ids, queue=context.run.queue
+        )
+        recipients = context.commit(change)
         _warn_about_ended(recipients, row["topic"])
         if not context.is_async:
             context.mailbox.sent_at_call = context.calls
+        return serializer.decode(*recipients[0][2:]) if has_answer else None
 
-    return context.on_loop_if_recorded(base.record_call(context, SEND, write))
+    return context.on_loop_if_recorded(records.converted(base.record_call(context, SEND, write), to_answer))
 
 
-def _deliver(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
+def _deliver(runs: Sequence[RunAddress], row: dict[str, Any]) -> bool:
     """Deliver a message from outside a workflow function, in the caller's transaction if there is one.
 
     Nothing is committed until all recipients are found. Databases and ids are sorted to prevent deadlocks.
+    Return whether all of the runs could still receive the message.
     """
+    could_receive = True
     with ExitStack() as transactions:
         for using, given in sorted(base.by_database(runs).items()):
             transactions.enter_context(transaction(using))
@@ -80,8 +113,10 @@ def _deliver(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
             if missing := set(ids) - {workflow_id for workflow_id, _ in recipients}:
                 raise WorkflowNotFound(min(missing))
             _warn_about_ended(recipients, row["topic"])
+            could_receive &= all(status not in FINAL for _, status in recipients)
             sent = statements.fetch("insert_messages", {**row, "receivers": ids}, using)
             wake_waiters((), using, [(recipient, f"message {row['topic']}") for (recipient,) in sent])
+    return could_receive
 
 
 def _warn_about_ended(recipients: Rows, topic: str | None) -> None:

@@ -27,20 +27,22 @@ def test_the_refund_example_reports_its_stage_and_refunds_once_if_approved_twice
     assert stage(page, run) == "awaiting approval"
     request = rf.post("/")
     request.user = Mock(get_username=lambda: "ada")
-    page.approve_refund(request, run.id)
-    page.approve_refund(request, run.id)
+    assert [page.approve_refund(request, run.id).status_code for _ in range(2)] == [302, 302]
     assert Message.objects.count() == 1
     drain()
     assert stage(page, run) == "refunded"
     page.payments.refund.assert_called_once_with(7)
 
 
-def test_a_refund_is_rejected_after_the_timeout(page):
+def test_a_refund_is_rejected_after_the_timeout(page, rf):
     run = page.refund.enqueue(7)
     drain()
     shift(timedelta(days=3))
     drain()
     assert stage(page, run) == "rejected"
+    request = rf.post("/")
+    request.user = Mock(get_username=lambda: "ada")
+    assert page.approve_refund(request, run.id).status_code == 409
     page.payments.refund.assert_not_called()
 
 
