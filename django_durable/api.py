@@ -31,7 +31,7 @@ from django_durable.workflows.runtime.context import (
     step_context,
     workflow_id,
 )
-from django_durable.workflows.runtime.driver import perform, twin
+from django_durable.workflows.runtime.driver import perform, twin, wants_coroutine
 
 if TYPE_CHECKING:
     from django.db.models import QuerySet
@@ -321,10 +321,13 @@ def keyed(key: str) -> Iterator[None]:
 def progress(done: float | str) -> None:
     """Publish the current run's progress, a fraction from 0 to 1 or a string, as its `progress` event.
 
-    This is meant for long steps. Fractions below 1 are written at most once a second.
+    This is meant for long steps. The value is stored in the background, outside the caller's transaction.
+    Fractions below 1 are written at most once a second. The last one isn't skipped.
     """
     from django_durable.workflows.calls import events
 
+    if wants_coroutine.get() and current_workflow() is None and events.can_report_on_loop(done):
+        return events.report_on_loop(done)  # type: ignore[return-value]
     return perform("progress()", lambda: events.progress(done))
 
 

@@ -30,6 +30,7 @@ from django_durable.registry import Isolation
 from django_durable.runs.headers import omitting_locale
 from django_durable.workflows.current_run import (
     default_locale,
+    fetch_outside_transaction,
     get_run_context,
     insert_run,
     is_owned,
@@ -79,6 +80,7 @@ __all__ = [
     "encode_error",
     "expire_set_up",
     "fetch",
+    "fetch_outside_transaction",
     "get_run_context",
     "has_begun",
     "insert_run",

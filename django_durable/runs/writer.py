@@ -23,7 +23,17 @@ from django_durable.database.statements import Rows, Statement, batch_slices
 from django_durable.models.transitions import announce, has_receivers, isolate_commit_hooks
 from django_durable.runs.batch import Batch, build_batches
 from django_durable.runs.ownership import Witnesses
-from django_durable.runs.writes import Children, ChildrenRejected, CommittedBefore, Ending, Receipt, Write
+from django_durable.runs.reports import Reporter
+from django_durable.runs.writes import (
+    Change,
+    Children,
+    ChildrenRejected,
+    CommittedBefore,
+    Ending,
+    Evidence,
+    Receipt,
+    Write,
+)
 
 # The jitter keeps two workers that need each other's rows from colliding again.
 LOCK_BACKOFF = Backoff(0.005, 0.5, jitter=0.5)
@@ -33,13 +43,17 @@ Send = Callable[[Sequence[Statement]], list[Rows]]
 
 
 class Writer:
-    """Sends writes to the database, and retries them after an outage, a conflict or a locked row."""
+    """Sends writes to the database, and retries them after an outage, a conflict or a locked row.
+
+    `wake_reporter` asks another thread to call `reporter.write()`. See `Reporter`.
+    """
 
     has_receivers = staticmethod(has_receivers)
 
-    def __init__(self, using: str) -> None:
+    def __init__(self, using: str, wake_reporter: Callable[[], None] | None = None) -> None:
         self.using = using
         self.witnesses = Witnesses()
+        self.reporter = Reporter(using, self.witnesses, self.try_once, wake_reporter)
         self.blocked: set[Fence] = set()  # executions whose writes are set aside because a row stays locked
 
     def submit(self, *receipts: Receipt) -> None:
@@ -123,6 +137,15 @@ class Writer:
             self.end(Ending(receipt.fence, NoLongerOwned()), then)
 
     def _write(self, receipts: Sequence[Receipt], send: Send | None = None) -> None:
+        """Like `try_once()`, but first store the last progress of the executions that these writes end."""
+        ending = {receipt.fence for receipt in receipts if _ends_progress(receipt.write)}
+        blocked = self.reporter.flush(ending) if ending else ()
+        if blocked:
+            receipts = [receipt for receipt in receipts if receipt.fence not in blocked]
+        if receipts:
+            self.try_once(receipts, send)
+
+    def try_once(self, receipts: Sequence[Receipt], send: Send | None = None) -> None:
         """Make one attempt to commit these writes. A write that needs a locked row stays pending.
 
         Raise Refused if a receiver of the `transition` signal rejects a status change.
@@ -160,3 +183,9 @@ class Writer:
     def _report_ready(self, batch: Batch) -> None:
         if batch.ready.total():
             notify_workers(self.using)
+
+
+def _ends_progress(write: Write) -> bool:
+    """Return whether a run's progress must be stored before this write, because later would be too late."""
+    # Progress is stored under the number of its step, and continue_as_new() reuses those numbers.
+    return type(write) is Ending or (type(write) is Change and write.evidence is Evidence.DELETION)

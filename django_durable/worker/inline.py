@@ -35,6 +35,7 @@ from django_durable.models.pause import extract_pauses, list_paused_names, read_
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
 from django_durable.registry import Call
 from django_durable.runs import enqueue
+from django_durable.runs.reports import Reporter
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
 from django_durable.worker.services.base import Service, ServiceThread
@@ -104,7 +105,7 @@ class LocalExecutor(Service):
     """Executes the runs that `start()` creates, on threads of the calling process.
 
     While any run is active, this service renews the process's lease, cancels runs that have passed their
-    deadline, and checks which workflows are paused, as there may be no worker to do that.
+    deadline, checks which workflows are paused and stores progress, as there may be no worker to do that.
     """
 
     name = "start()"
@@ -115,6 +116,7 @@ class LocalExecutor(Service):
         self._lock = threading.Lock()
         self._running: list[str] = []
         self._deadlines: dict[Execution, float] = {}  # on the monotonic clock
+        self._reporters: set[Reporter] = set()
         self._renew_at = 0.0
         self._pauses_due: dict[Runner, float] = {}  # when each runner needs to learn of new pauses
 
@@ -122,6 +124,13 @@ class LocalExecutor(Service):
         self._threads.submit(self._run, workflow_id)
 
     def tick(self) -> float:
+        due_in = self._watch_runs()
+        reporters = self._reporters.copy()
+        for reporter in reporters:
+            reporter.write()
+        return min([due_in, *(reporter.due_in for reporter in reporters)])
+
+    def _watch_runs(self) -> float:
         with self._lock:
             now = time.monotonic()
             if self._running and now >= self._renew_at:
@@ -155,7 +164,8 @@ class LocalExecutor(Service):
 
     def _execute(self, execution: Execution) -> None:
         """Execute the run. If the engine itself raises an error, leave the run to a worker after a delay."""
-        writer = Writer(self.using)
+        writer = Writer(self.using, lambda: self.wake())
+        self._reporters.add(writer.reporter)
         runner = Runner(writer, self.using)
         with self._lock:
             self._pauses_due[runner] = time.monotonic() + REREAD_INTERVAL
@@ -171,6 +181,7 @@ class LocalExecutor(Service):
             writer.end(Ending(execution.fence, deferred), lambda was_owned: None)
             raise
         finally:
+            self._reporters.discard(writer.reporter)
             with self._lock:
                 self._deadlines.pop(execution, None)
                 del self._pauses_due[runner]

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+import time
+from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
+from itertools import count
 from typing import Any, Protocol
 
 from django.conf import settings as django_settings
@@ -12,16 +14,20 @@ from django.utils import timezone, translation
 
 from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
 from django_durable.core.options import Options
+from django_durable.database.locks import BACKOFF
 from django_durable.database.retry import (
     check_login,
     remember_outage,
 )
-from django_durable.exceptions import OutsideWorkflow, WorkflowCancelled
+from django_durable.database.statements import Rows
+from django_durable.exceptions import OutsideWorkflow, Superseded, WorkflowCancelled
 from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.enqueue import encoded, enqueue_one
 from django_durable.runs.ownership import still_owned
+from django_durable.runs.reports import Query
 from django_durable.workflows.calls.results import read_results
 from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.processes.process import pausing_timeouts
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     enclosing_workflow,
@@ -45,6 +51,29 @@ def is_owned() -> bool:
     """Return whether the current run has been neither cancelled nor taken over by another worker."""
     context = get_run_context()
     return bool(still_owned({context.fence}, context.using))
+
+
+def fetch_outside_transaction(
+    statement: str, params: Mapping[str, Any], using: str, *, if_owned: bool = False
+) -> Rows:
+    """Execute and commit an SQL statement on the connection that stores progress, and return its rows.
+
+    With `if_owned`, do nothing if the current run has been cancelled or taken over. While a row is locked or
+    the database is down, keep trying, with the task's time limits paused.
+    """
+    context = get_run_context()
+    query = Query(statement, params, using, context.fence if if_owned else None)
+    with ExitStack() as interruption:
+        for failures in count(1):
+            rows = context.writer.reporter.fetch(query)
+            if rows is not None:
+                return rows
+            if isinstance(context.broken_by, Superseded):
+                raise context.broken_by
+            if failures == 1:
+                interruption.enter_context(pausing_timeouts())
+            time.sleep(BACKOFF.delay(failures))
+    raise AssertionError("unreachable")
 
 
 def insert_run(workflow: WorkflowWithOptions, /, **kwargs: Any) -> None:

@@ -11,6 +11,7 @@ from pathlib import Path
 from celery import Celery, Task, signals
 from celery.exceptions import Reject, SoftTimeLimitExceeded
 from django.db import connection, transaction
+from django.db.backends.signals import connection_created
 
 ADAPTER = "django_durable.contrib.celery"
 CONFIG = {
@@ -100,6 +101,34 @@ def double_later(self, number, in_transaction=False):
 @app.task(name="replace_with", bind=True)
 def replace_with(self, signature):
     return self.replace(app.signature(signature))
+
+
+@app.task(name="translate", bind=True)
+def translate(self, folder, on_loop=False, locks_run=True):
+    """Report progress until the file "stop" exists, and return how many connections that has opened."""
+    opened = set()
+
+    def note_connection(connection, **_):
+        opened.add(connection.connection)
+
+    def report():
+        self.update_state(state="PROGRESS", meta={"done": len(reports)})
+        reports.append(None)
+
+    async def report_on_loop():
+        report()
+
+    reports = []
+    with transaction.atomic():
+        if locks_run:
+            echo.delay(1)  # This locks the task's run.
+        connection_created.connect(note_connection)
+        while len(reports) < 20 or not Path(folder, "stop").exists():
+            asyncio.run(report_on_loop()) if on_loop else report()
+            assert self.AsyncResult(self.request.id).state in ("PROGRESS", "REVOKED")
+        report()
+        connection_created.disconnect(note_connection)
+    return len(opened)
 
 
 @app.task(name="report_progress", bind=True)

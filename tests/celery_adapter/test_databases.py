@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import pytest
 from celery import chord, signals
+from django.core.management import call_command
 
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
-from tests.celery_adapter.project import add, calls, echo, replace_with, total
+from tests.celery_adapter.project import add, calls, echo, replace_with, report_progress, total
 from tests.several_databases.conftest import _second_alias  # noqa: F401 (a fixture)
 from tests.several_databases.project import ROUTERS, SETTING
 from tests.support.crashes import die
@@ -44,3 +45,11 @@ def test_a_replacement_task_routed_to_another_database_is_sent_only_once_despite
     drain()
     assert calls == [1, 1]
     assert WorkflowStatus.objects.using("default").get(pk=result.id).status == "SUCCESS"
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(databases=["default", "second"], transaction=True)
+def test_a_worker_of_another_database_stores_a_state_outside_the_tasks_transaction():
+    report_progress.apply_async(queue="bulk")
+    call_command("run_queues", "--burst", "--queue=bulk")
+    assert calls == [("PROGRESS", {"done": 1})]

@@ -20,10 +20,7 @@ from django_durable.worker.pool import admission
 from django_durable.worker.services import maintenance, strays
 from django_durable.workflows import faults, follow_ups, outcome
 from django_durable.workflows.calls import events
-from django_durable.workflows.calls.base import build_unrecorded_change
-from django_durable.workflows.calls.events import set_from_step
 from django_durable.workflows.runner import Runner
-from django_durable.workflows.runtime.context import current_workflow
 from django_durable.workflows.steps import batches, call, limits
 from django_durable.workflows.steps.attempts import StepCall
 from tests.meta.tree import PACKAGE, ROOT
@@ -73,13 +70,9 @@ def both(first: Break, second: Break) -> Break:
     return lambda monkeypatch: (first(monkeypatch), second(monkeypatch))
 
 
-def fenced_only_in_steps(key, value):
-    if (context := current_workflow()) is None:
-        return set_from_step(key, value)
-    params = build_unrecorded_change(
-        context, "insert_event", events._build_params(context, key, value)
-    ).params
-    return statements.fetch("insert_event", {**params, "id": context.run.id}, context.using)
+def store_without_fence(context, value, delay=0.0):
+    params = events._build_unrecorded_change(context, events.PROGRESS, value).params
+    statements.fetch("insert_event", {**params, "id": context.run.id}, context.using)
 
 
 MUTANTS = {
@@ -88,7 +81,7 @@ MUTANTS = {
         in_python(strays, "adopt_stray_runs", lambda *_: []), "nothing has moved.*PENDING"
     ),
     "unfenced-progress": Mutant(
-        in_python(events, "set_from_step", fenced_only_in_steps), "without holding its claim", ("progress",)
+        in_python(events, "_submit", store_without_fence), "without holding its claim", ("progress",)
     ),
     "lost-wake-up": Mutant(in_sql("lock_waits", "FOR UPDATE SKIP LOCKED", ""), "already happened"),
     "no-token-check": Mutant(

@@ -15,7 +15,7 @@ WORKFLOWS = """
 
     from django.db import connection
 
-    from django_durable import progress, step, workflow, write_stream
+    from django_durable import set_event, step, workflow, write_stream
 
     def gate(name):
         Path(f"at {name}").touch()
@@ -39,7 +39,7 @@ WORKFLOWS = """
     @step(atomic=True)
     def book_slowly():
         insert(1)
-        progress("booked")
+        set_event("stage", "booked")  # This locks the run.
         gate("first")
 
     @workflow(name="transfer")

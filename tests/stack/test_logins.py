@@ -15,7 +15,7 @@ WORKFLOWS = """
 
     from django.db import connection
 
-    from django_durable import progress, step, workflow
+    from django_durable import set_event, step, workflow
 
     @step
     def query():
@@ -23,7 +23,7 @@ WORKFLOWS = """
 
     @step
     def report():
-        progress("halfway")
+        set_event("stage", "halfway")
 
     @step
     def keep_connection():
@@ -49,8 +49,8 @@ WORKFLOWS = """
     def in_process():
         query.using(isolated="reuse")()
 
-    @workflow(name="progress")
-    def with_progress():
+    @workflow(name="event")
+    def with_event():
         report.using(isolated="reuse")()
 
     @workflow(name="connected")
@@ -128,7 +128,7 @@ def test_runs_that_cannot_connect_are_left_to_a_worker_with_the_new_password(sho
     old.until((project.folder / "connected").exists)
     postgres.query("ALTER ROLE shop PASSWORD 'new'")
     project.environment["PGPASSWORD"] = "new"
-    names = {"step", "body", "async", "process", "progress"}
+    names = {"step", "body", "async", "process", "event"}
     for name in names:
         shop.enqueue(name)
 

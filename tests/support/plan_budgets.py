@@ -314,6 +314,7 @@ MAILBOX = {
     "insert_sent_messages": Wanted({**CALL, **MESSAGE, "late_output": "false"}, 600),
     "lock_free_receivers": Wanted({"ids": IDS, "writers": IDS, "has_keys": [True, False] * 10}, 400),
     "insert_event": Wanted({**CALL, "key": "key", **VALUE}, inserts=True),
+    "insert_early_progress": Wanted({**CALL, "key": "key", **VALUE}, inserts=True),
     "insert_stream_value": Wanted({**CALL, "id": "ended7", "key": "log", **VALUE, "closes": False}),
     "update_message_received": Wanted({**CALL, "topic": "t"}),
     "select_oldest_message": Wanted({"id": IDS[0], "topics": ["t", "u"], "ended": "ended7"}, sorts=True),

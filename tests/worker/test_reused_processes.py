@@ -13,7 +13,7 @@ from contextvars import ContextVar
 import pytest
 from django.db import connection, transaction
 
-from django_durable import progress, step, workflow
+from django_durable import set_event, step, workflow
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.models import WorkflowStatus
 from django_durable.worker.in_web_server import BackgroundWorker
@@ -101,10 +101,10 @@ def log_now_and_later():
     threading.Timer(0.1, logging.getLogger("shop").warning, ["after the call"]).start()
 
 
-def report_progress(file):
+def publish(file):
     mark(file)
     until(lambda: os.path.exists(f"{file}.go"))
-    progress("done")
+    set_event("stage", "done")
 
 
 @pytest.fixture
@@ -189,7 +189,7 @@ def test_a_reused_process_that_dies_while_idle_is_replaced_without_failing_the_n
 
 
 def test_cancelling_a_run_kills_the_reused_process_that_executes_its_step(job, call, tmp_path):
-    run = job.enqueue("report_progress", str(tmp_path / "marks"))
+    run = job.enqueue("publish", str(tmp_path / "marks"))
     (pid,) = until(lambda: read_marks(tmp_path / "marks"))
     run.cancel()
     until(lambda: not is_running(pid))
@@ -197,7 +197,7 @@ def test_cancelling_a_run_kills_the_reused_process_that_executes_its_step(job, c
 
 
 def test_a_stopping_worker_kills_a_busy_reused_process_and_requeues_its_run(job, worker, tmp_path):
-    run = job.enqueue("report_progress", str(tmp_path / "marks"))
+    run = job.enqueue("publish", str(tmp_path / "marks"))
     (pid,) = until(lambda: read_marks(tmp_path / "marks"))
     worker.stop()
     assert (run.status, run.record.claims, is_running(pid)) == ("ENQUEUED", 0, False)
@@ -210,7 +210,7 @@ def test_a_reused_process_forwards_log_records_both_during_and_after_a_step(call
 
 
 def test_a_step_in_a_reused_process_frees_its_worker_slot_while_blocked_by_a_lock_on_its_run(job, tmp_path):
-    blocked = job.enqueue("report_progress", str(tmp_path / "marks"))
+    blocked = job.enqueue("publish", str(tmp_path / "marks"))
     until(lambda: read_marks(tmp_path / "marks"))
     other = job.enqueue("get_pid")
     with transaction.atomic():

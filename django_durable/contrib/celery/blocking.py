@@ -9,7 +9,7 @@ from typing import ParamSpec, TypeVar
 
 from django_durable.integration import call_on_thread, call_package_code
 
-__all__ = ["allow_on_event_loop", "call_on_thread"]
+__all__ = ["allow_on_event_loop", "call_on_thread", "is_on_event_loop"]
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -26,10 +26,10 @@ def allow_on_event_loop(function: Callable[P, R]) -> Callable[P, R]:
 
 
 def _call_off_event_loop(function: Callable[[], R]) -> R:
-    return call_on_thread(function) if _is_on_event_loop() else function()
+    return call_on_thread(function) if is_on_event_loop() else function()
 
 
-def _is_on_event_loop() -> bool:
+def is_on_event_loop() -> bool:
     try:
         asyncio.get_running_loop()
     except RuntimeError:

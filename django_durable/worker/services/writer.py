@@ -67,7 +67,7 @@ class ResultWriter(Writer, Service):
         wake: Callable[[], None] = lambda: None,
         expect_work: Callable[[str, int], None] | None = None,
     ) -> None:
-        super().__init__(using)
+        super().__init__(using, self._wake_for_report)
         self.wake = wake
         self.expect_work = expect_work
         self.is_waited_for = False  # whether a workflow function may be waiting for one of the writes
@@ -94,6 +94,11 @@ class ResultWriter(Writer, Service):
                 self.is_waited_for = True
             self.wake()
 
+    def _wake_for_report(self) -> None:
+        if self.reporter.has_queries:
+            self.is_waited_for = True
+        self.wake()
+
     def exit_if_forked(self) -> None:
         if os.getpid() != self._pid:
             os._exit(0)
@@ -106,7 +111,8 @@ class ResultWriter(Writer, Service):
         """The number of writes that have been submitted but not yet committed."""
         # Copy the dictionary, because other threads call this too.
         postponed = sum(len(each.receipts) for each in self._postponed.copy().values())
-        return len(self._queue) + len(self._batch) + len(self._held) + postponed
+        has_reports = self.reporter.due_in == 0
+        return len(self._queue) + len(self._batch) + len(self._held) + postponed + has_reports
 
     @property
     def due_in(self) -> float:
@@ -114,7 +120,7 @@ class ResultWriter(Writer, Service):
         due = min((each.due for each in self._postponed.values() if each.receipts), default=math.inf)
         if self._held:
             due = min(due, self._outcomes_due)
-        return 0.0 if self._queue else max(due - time.monotonic(), 0.0)
+        return 0.0 if self._queue else min(max(due - time.monotonic(), 0.0), self.reporter.due_in)
 
     def tick(self) -> float:
         self.write()
@@ -167,6 +173,7 @@ class ResultWriter(Writer, Service):
 
         With `holds_outcomes=True`, leave the outcomes of successful runs for a later batch.
         """
+        self.reporter.write()
         now = time.monotonic()
         recipients = _list_recipients(self._queue.copy()) if self._postponed else ()
         if not holds_outcomes:

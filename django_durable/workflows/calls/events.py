@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import asyncio
 import logging
+import math
 import time
 from datetime import timedelta
+from functools import partial
 from typing import Any
 
-from django.db import connections, transaction
+from django.db import connections
 
 from django_durable.core.record_names import GET_EVENT, GET_EVENT_TIMER, SET_EVENT
 from django_durable.core.run import Wait
@@ -20,20 +23,21 @@ from django_durable.models import Event
 from django_durable.payloads import serializer
 from django_durable.runs.fingerprints import build_publisher_mark
 from django_durable.runs.ownership import still_owned
+from django_durable.runs.reports import INTERVAL
+from django_durable.runs.writes import Change
 from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
-from django_durable.workflows.replay.records import DurableCall, Operation, Raised, at_once, replayed
+from django_durable.workflows.replay.records import DurableCall, OnLoop, Operation, Raised, at_once, replayed
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
     enclosing_workflow,
     required,
 )
-from django_durable.workflows.runtime.driver import is_on_loop
+from django_durable.workflows.runtime.driver import is_on_loop, record_loss
 
 PROGRESS = "progress"  # the key of the event
-INTERVAL = 1.0  # minimum seconds between writes of a fraction, and between polls for cancellation
 TIMED_OUT_IN_TRANSACTION = (
     "get_event() timed out inside a transaction while it waited for event %r of run %r. Workers don't see "
     "the runs and messages of a transaction until it commits, so wait after the commit. With "
@@ -53,6 +57,8 @@ def set_event(key: str, value: Any) -> DurableCall:
     def write(number: int) -> None:
         change = base.build_change(context, number, SET_EVENT, "insert_event", params)
         context.commit(change._replace(topic=f"event {context.run.id} {key}"))
+        if _is_progress(context, key):
+            _submit(context, value)  # Otherwise a value that is yet to be stored would overwrite this one.
 
     return context.on_loop_if_recorded(base.record_call(context, SET_EVENT, write))
 
@@ -63,9 +69,22 @@ def set_from_step(key: str, value: Any) -> None:
     The call is not recorded, so a repeated step sets the event again.
     """
     context = enclosing_workflow() or required("set_event()")
-    change = base.build_unrecorded_change(context, "insert_event", _build_params(context, key, value))
+    if _is_progress(context, key):
+        _submit(context, value)
+        return
+    change = _build_unrecorded_change(context, key, value)
     with context.joining() as write:
-        write(change._replace(topic=f"event {context.run.id} {key}"))
+        write(change)
+
+
+def _is_progress(context: WorkflowContext, key: str) -> bool:
+    """Return whether progress() writes this event too, so that its values have to be kept in order."""
+    return key == PROGRESS and context.throttles.progress_due > -math.inf
+
+
+def _build_unrecorded_change(context: WorkflowContext, key: str, value: Any) -> Change:
+    change = base.build_unrecorded_change(context, "insert_event", _build_params(context, key, value))
+    return change._replace(topic=f"event {context.run.id} {key}")
 
 
 def _build_params(context: WorkflowContext, key: str, value: Any) -> dict[str, str]:
@@ -161,26 +180,53 @@ def read_events(run_id: str, using: str) -> dict[str, Any]:
     return {event.key: serializer.decode(event.value, event.serialization) for event in found}
 
 
-def progress(done: float | str) -> Operation:
+def progress(done: float | str) -> DurableCall:
     """Store `done`, a fraction or a message, as the current run's "progress" event.
 
     Do nothing outside a run or in a dry run.
     """
+    context = current_workflow()
+    if context is not None and context.is_async and can_report_on_loop(done):
+        return OnLoop(report_on_loop, done)
     return at_once(lambda: _report(done))
+
+
+def can_report_on_loop(done: float | str) -> bool:
+    """Return whether reporting this value needs no query, and so no thread, which may all be busy."""
+    context = enclosing_workflow()
+    if context is None or context.writer.reporter.is_direct:
+        return False
+    return serializer.is_plain(done, context.run.serialization)
+
+
+async def report_on_loop(done: float | str, on_cancel: object = None) -> None:
+    _report(done)
+    await asyncio.sleep(0)  # This may be the only await in a long loop.
 
 
 def _report(done: float | str) -> None:
     context = enclosing_workflow()
     if context is None or context.is_dry_run:
         return
+    throttles = context.throttles
     now = time.monotonic()
-    if isinstance(done, str) or done >= 1 or now - context.throttles.progress_written_at >= INTERVAL:
-        context.throttles.progress_written_at = now
-        if context.is_isolated and connections[context.using].in_atomic_block:
-            # The write locks the run, which would block a cancel until this transaction ends.
-            transaction.on_commit(lambda: set_from_step(PROGRESS, done), using=context.using)
-        else:
-            set_from_step(PROGRESS, done)
+    is_urgent = isinstance(done, str) or done >= 1
+    is_new_write = is_urgent or now >= throttles.progress_due
+    if is_new_write:
+        throttles.progress_due = now if is_urgent else max(now, throttles.progress_due + INTERVAL)
+    _submit(context, done, throttles.progress_due - now)
+    if not is_new_write:
+        return
+    # Stop the code of a cancelled run, unless it calls cancelled() between its reports and can stop itself.
+    stops_itself = throttles.has_checked_for_cancel
+    throttles.has_checked_for_cancel = False
+    if isinstance(context.broken_by, Superseded) and not stops_itself:
+        raise context.broken_by
+
+
+def _submit(context: WorkflowContext, value: Any, delay: float = 0.0) -> None:
+    change = _build_unrecorded_change(context, PROGRESS, value)
+    context.writer.reporter.report(change, delay, partial(record_loss, context=context))
 
 
 def is_cancelled() -> bool:
@@ -192,6 +238,7 @@ def is_cancelled() -> bool:
     context = enclosing_workflow()
     if context is None or context.is_dry_run:
         return False
+    context.throttles.has_checked_for_cancel = True
     if not (context.in_worker or is_on_loop()):
         _poll_for_cancel(context)
     if context.broken_by is None and context.is_due:

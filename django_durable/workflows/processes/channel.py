@@ -27,6 +27,7 @@ class Kind(IntEnum):
     DISCONNECT = auto()  # Others are waiting for a database connection.
     HAS_SLOT = auto()  # the answer to WANTS_SLOT and ENDS_LOAN
     LENDERS = auto()  # the answer to OFFERS_SLOT: what `Loan.offer()` has returned
+    ROWS = auto()  # the answer to QUERY: what `Reporter.fetch()` has returned or raised
     MEMORY_LIMIT = auto()  # in megabytes, or 0 for none; sent to the supervisor on the lifeline
     FAILOVER = auto()  # a database and a time; sent on the log socket, and announced with a signal
 
@@ -40,6 +41,8 @@ class Kind(IntEnum):
     ENDS_LOAN = auto()  # the seconds that it waits for a slot
     PAUSES_TIMEOUT = auto()
     RESUMES_TIMEOUT = auto()
+    REPORT = auto()  # the Change that stores a value of progress()
+    QUERY = auto()  # a Query, to be executed outside the transaction of the process
     RESULT = auto()  # an IsolatedResult
     READY = auto()  # It takes another call. The payload isn't empty if this call has logged anything.
     RETIRING = auto()

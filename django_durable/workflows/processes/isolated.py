@@ -21,6 +21,7 @@ from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
 from asgiref.sync import sync_to_async
+from django.db import Error
 
 from django_durable import exceptions
 from django_durable.core.obstacles import Obstacle
@@ -54,6 +55,8 @@ from django_durable.workflows.runtime.threads import wait_uncancellable
 
 # The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
 ASYNC_PROCESSES = 8
+# These messages may follow each other too closely for a wait for the next one to time out.
+FREQUENT = (Kind.OFFERS_SLOT, Kind.REPORT, Kind.QUERY)
 SIGNALLED = "failed after a stop signal had reached all of its processes"
 NO_FORK_SERVER = (
     "has no process, because the fork server could not load the project or was killed (its error is in the "
@@ -335,8 +338,7 @@ class ProcessCall:
                 self._handle(message)
                 if message.kind in kinds:
                     break
-            # Offers may follow each other too closely for receive() to time out.
-            if not process.has_exited and (message is None or message.kind == Kind.OFFERS_SLOT):
+            if not process.has_exited and (message is None or message.kind in FREQUENT):
                 self._check()
                 if time.monotonic() >= due and not process.is_sending_result:
                     return False
@@ -379,6 +381,15 @@ class ProcessCall:
                 self._began = math.inf
             case Kind.RESUMES_TIMEOUT if self._seconds_used:
                 self._began = time.monotonic() - self._seconds_used.pop()
+            case Kind.REPORT if self._context is not None:
+                on_error = partial(record_loss, context=self._context)
+                self._context.writer.reporter.report(pickle.loads(message.payload), 0.0, on_error)
+            case Kind.QUERY if self._context is not None:
+                try:
+                    answer = pickle.dumps(self._context.writer.reporter.fetch(pickle.loads(message.payload)))
+                except Error as error:  # The code that sent the query gets the error.
+                    answer = pickle.dumps(error)
+                self._process.send(ChannelMessage(Kind.ROWS, answer))
 
     def _waiting_for(self, obstacle: Obstacle) -> AbstractContextManager[None]:
         return nullcontext() if self._context is None else self._context.waiting_for(obstacle)

@@ -11,7 +11,7 @@ import sys
 import threading
 import time
 from collections.abc import Awaitable, Callable, Iterator
-from contextlib import ExitStack, contextmanager, nullcontext, suppress
+from contextlib import ExitStack, closing, contextmanager, nullcontext, suppress
 from contextvars import ContextVar, copy_context
 from functools import cache, partial
 from importlib import import_module
@@ -34,13 +34,12 @@ from django_durable.database.kept import (
     IDLE_CHECK_INTERVAL,
     close_all,
     close_idle_connections,
-    close_spare_connections,
     cut_kept_connections,
     has_open_connections,
     refresh_connections,
 )
 from django_durable.database.losses import record_disruption
-from django_durable.database.shortages import WaitGuard, close_orphaned_connections, requesting_connection
+from django_durable.database.shortages import close_orphaned_connections, requesting_connection
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer
@@ -65,7 +64,9 @@ from django_durable.workflows.processes.channel import (
 )
 from django_durable.workflows.processes.process_logs import LogSender, adopt_levels, get_levels
 from django_durable.workflows.processes.process_loop import call_async
+from django_durable.workflows.processes.process_reports import ProcessReporter
 from django_durable.workflows.processes.process_tree import measure_resident_memory
+from django_durable.workflows.processes.worker_link import WorkerLink
 from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
@@ -135,57 +136,6 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
     server.shut_down()
 
 
-class WorkerLink:
-    """The connection through which a task process sends messages to its worker."""
-
-    # This class implements `database.locks.Pool`, so that a wait for a lock can free the worker's slot.
-    size = 1
-    aside = 0
-
-    def __init__(self, channel: socket.socket) -> None:
-        self.inbox = Inbox(channel)
-        self._channel = channel
-        self._pid = os.getpid()
-        self._lock = threading.Lock()
-
-    @property
-    def is_in_fork(self) -> bool:
-        """Whether the caller is in a child that the task's own code has forked.
-
-        Such a child must not message the worker.
-        """
-        return os.getpid() != self._pid
-
-    def send(self, kind: Kind, payload: bytes = b"", *, preceded_by: bytes = b"") -> None:
-        """Send a message to the worker, in one system call with any bytes in `preceded_by`."""
-        if not self.is_in_fork:
-            with self._lock:
-                self._channel.sendall(preceded_by + ChannelMessage(kind, payload).encode())
-
-    @contextmanager
-    def guard_connection_wait(self) -> Iterator[Callable[[], None]]:
-        self.send(Kind.WANTS_CONNECTION)
-        try:
-            yield lambda: None  # The worker kills the process at a cancel or a time limit.
-        finally:
-            self.send(Kind.STOPS_WAITING)
-
-    @contextmanager
-    def step_aside(self) -> Iterator[None]:
-        is_disconnected = False
-        if not self.is_in_fork:
-            is_disconnected = close_spare_connections()
-        if not is_disconnected:
-            yield
-            return
-        self.send(Kind.LEAVES_SLOT)
-        try:
-            yield
-        finally:
-            self.send(Kind.WANTS_SLOT)
-            self.inbox.receive()
-
-
 class ProcessLoan:
     """Lends a task's worker slot to other runs while the task waits.
 
@@ -198,20 +148,12 @@ class ProcessLoan:
 
     def offer(self) -> int:
         self._is_offered = True
-        self._worker.send(Kind.OFFERS_SLOT)
-        return int(self._receive(Kind.LENDERS))
+        return int(self._worker.ask(Kind.OFFERS_SLOT, Kind.LENDERS))
 
     def end(self, timeout: float) -> None:
         if self._is_offered:
             self._is_offered = False
-            self._worker.send(Kind.ENDS_LOAN, b"%f" % timeout)
-            self._receive(Kind.HAS_SLOT)
-
-    def _receive(self, kind: Kind) -> bytes:
-        while True:  # An earlier answer is left if a soft timeout has interrupted the wait for it.
-            message = self._worker.inbox.receive()
-            if message is not None and message.kind == kind:
-                return message.payload
+            self._worker.ask(Kind.ENDS_LOAN, Kind.HAS_SLOT, b"%f" % timeout)
 
 
 def create_loan() -> Loan:
@@ -350,7 +292,7 @@ class CallServer:
         """
         _worker_link.set(self._worker)
         try:
-            value = _call_in_context(call, references, started, self._worker.guard_connection_wait)
+            value = _call_in_context(call, references, started, self._worker)
             return _encode(IsolatedResult(value))
         except MemoryError:
             self._is_retiring = True
@@ -394,7 +336,7 @@ def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResul
 
 
 def _call_in_context(
-    call: IsolatedCall, references: list[Reference], started: float, guard: WaitGuard
+    call: IsolatedCall, references: list[Reference], started: float, worker: WorkerLink
 ) -> Any:
     """Restore the run's context, tenant and trace, call the step or task, and return its value."""
     from django_durable.runs.headers import restored
@@ -408,8 +350,9 @@ def _call_in_context(
     step_here.set(call.step._replace(due=due))
     with ExitStack() as stack:
         if run is not None:
-            context = WorkflowContext(run, {}, Writer(using), using, _call_no_step)
-            context.is_isolated = True
+            writer = Writer(using)
+            writer.reporter = stack.enter_context(closing(ProcessReporter(worker, writer)))
+            context = WorkflowContext(run, {}, writer, using, _call_no_step)
             stack.enter_context(routing.DatabaseScope(using))
             stack.enter_context(running_workflow(context))
             token = is_in_run.set(True)
@@ -427,7 +370,9 @@ def _call_in_context(
         for reference in references:  # Async code can't fetch a row on first use.
             reference.look_up()
         function = partial(_await_with_soft_timeout, target, function, started)
-        return call_async(function, using, guard, is_reused=target.limits.reuses_process)
+        return call_async(
+            function, using, worker.guard_connection_wait, is_reused=target.limits.reuses_process
+        )
 
 
 def _call_no_step(*call: Any) -> NoReturn:

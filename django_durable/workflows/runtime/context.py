@@ -209,8 +209,9 @@ class Throttles:
     The times are `time.monotonic()` values.
     """
 
-    progress_written_at: float = -math.inf
+    progress_due: float = -math.inf  # when the latest value is, or was, to be written
     cancel_checked_at: float = -math.inf
+    has_checked_for_cancel: bool = False  # whether cancelled() was called since progress() last began a write
 
 
 class WorkflowContext:
@@ -222,7 +223,6 @@ class WorkflowContext:
 
     # Where the body runs
     is_async: bool = False
-    is_isolated: bool = False  # whether this is the process of an isolated step or task
     atomic_depth: int = 0  # how many atomic blocks were open before the body began, as in a test
     _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
 

@@ -1,11 +1,23 @@
-"""progress() and cancelled() also work in a workflow function, outside any step."""
+"""progress() and cancelled() under drain(). `tests/worker/test_progress.py` tests them in workers."""
 
 from __future__ import annotations
 
 import pytest
+from django.db import transaction
 
-from django_durable import cancelled, control, progress, step, workflow, workflow_id
-from django_durable.testing import drain
+from django_durable import (
+    cancelled,
+    continue_as_new,
+    control,
+    progress,
+    recv,
+    set_event,
+    step,
+    workflow,
+    workflow_id,
+)
+from django_durable.models import EventHistory
+from django_durable.testing import drain, eager
 from django_durable.workflows.runtime.context import running_workflow
 
 pytestmark = pytest.mark.django_db
@@ -41,3 +53,64 @@ def test_a_workflow_that_reports_progress_and_checks_for_a_cancel_can_be_replaye
     run = order.enqueue()
     drain()
     assert control.replay(run.id).fits
+
+
+@pytest.mark.parametrize("ending", ["return", "raise", "wait"])
+def test_a_value_that_the_throttle_skipped_is_stored_when_the_execution_ends(ending):
+    @workflow(name="test.export")
+    def export():
+        progress(0.1)
+        progress(0.2)
+        assert ending != "raise"
+        if ending == "wait":
+            recv()
+
+    run = export.enqueue()
+    drain()
+    assert control.events(run.id) == {"progress": 0.2}
+
+
+def test_progress_is_visible_in_the_tests_transaction_and_survives_a_rollback():
+    @step
+    def export():
+        with transaction.atomic():
+            progress("half way")
+            seen.append(control.events(workflow_id()))
+            transaction.set_rollback(True)
+
+    seen = []
+    with eager():
+        run = workflow(name="test.export")(lambda: export()).enqueue()
+    assert [*seen, control.events(run.id)] == [{"progress": "half way"}] * 2
+
+
+@pytest.mark.parametrize("in_step", [False, True])
+def test_a_skipped_value_does_not_overwrite_a_later_set_event(in_step):
+    @step
+    def finish():
+        set_event("progress", "done")
+
+    @workflow(name="test.export")
+    def export():
+        progress(0.1)
+        progress(0.2)
+        finish() if in_step else set_event("progress", "done")
+
+    run = export.enqueue()
+    drain()
+    assert control.events(run.id) == {"progress": "done"}
+
+
+def test_the_last_value_before_continue_as_new_belongs_to_the_earlier_round():
+    @workflow(name="test.export")
+    def export(is_first):
+        if is_first:
+            pack()
+            progress(0.1)
+            progress(0.2)
+            continue_as_new(False)
+
+    run = export.enqueue(True)
+    drain()
+    assert control.events(run.id) == {"progress": 0.2}
+    assert not EventHistory.objects.filter(step__gte=0).exists()

@@ -26,7 +26,7 @@ from celery.local import Proxy
 from celery.utils.saferepr import saferepr
 
 from django_durable import integration
-from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
+from django_durable.contrib.celery.blocking import allow_on_event_loop, is_on_event_loop
 from django_durable.contrib.celery.context import (
     Attempt,
     AttemptRecord,
@@ -37,7 +37,7 @@ from django_durable.contrib.celery.context import (
 )
 from django_durable.contrib.celery.executing.redelivery import refuses_repeats
 from django_durable.contrib.celery.models import Result, get_results_alias, get_rows
-from django_durable.contrib.celery.results.backend import Backend
+from django_durable.contrib.celery.results.backend import Backend, reporting_state
 from django_durable.exceptions import Superseded
 
 UNREPORTED = "unreported-"  # a key prefix, followed by the run's id. The value is the attempt's key.
@@ -196,10 +196,16 @@ class TaskBackend(Proxy):  # type: ignore[misc]
 
     def store_result(self, *args: Any, **kwargs: Any) -> Any:
         backend, attempt = self._get_current_object(), current_attempt.get()
-        store = partial(_store_if_owned, partial(backend.store_result, *args, **kwargs))
-        if isinstance(backend, Backend) and attempt is not None and attempt.has_opened_transaction:
-            return call_on_thread(store)  # It also reads, and the task's transaction may have failed.
-        return store()
+        store = partial(backend.store_result, *args, **kwargs)
+        if isinstance(backend, Backend) and attempt is not None and not _can_use_connection(attempt):
+            with reporting_state():
+                return store()
+        return _store_if_owned(store)
+
+
+def _can_use_connection(attempt: Attempt) -> bool:
+    """Return whether the caller's own connection can store a state so that it is visible at once."""
+    return integration.call_package_code(lambda: not (is_on_event_loop() or attempt.has_opened_transaction))
 
 
 def _find_attempt(request: Any) -> Attempt | None:

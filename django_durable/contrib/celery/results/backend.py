@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import nullcontext
+from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from functools import partial
 from typing import Any
@@ -48,16 +48,32 @@ LEFTOVER_URL = (
 logger = logging.getLogger("django_durable.celery")
 
 _unwritten: ContextVar[dict[str, Any] | None] = ContextVar("durable_celery_unwritten", default=None)
+_is_reporting: ContextVar[bool] = ContextVar("durable_celery_is_reporting", default=False)
 
 
-def _commit_at_once(write: Callable[[], object]) -> None:
+@contextmanager
+def reporting_state() -> Iterator[None]:
+    """Within the block, read and write task states outside the current task's transaction and event loop.
+
+    Nothing is written if the task's run has been cancelled or taken over.
+    """
+    token = _is_reporting.set(True)
+    try:
+        yield
+    finally:
+        _is_reporting.reset(token)
+
+
+def _commit_at_once(write: Callable[[], object], statement: str, params: dict[str, Any]) -> None:
     """Call `write` to change the result backend, without waiting for the current task's transaction.
 
-    If the task has opened a transaction, use another connection, so that the change is visible immediately.
+    If the task has opened a transaction, have the worker execute the equivalent SQL `statement` instead, so
+    that the change is visible immediately.
     """
     attempt = current_attempt.get()
-    if attempt is not None and attempt.has_opened_transaction:
-        call_on_thread(partial(keep_trying, write))
+    if attempt is not None and (_is_reporting.get() or attempt.has_opened_transaction):
+        using = get_results_alias()
+        integration.fetch_outside_transaction(statement, params, using, if_owned=_is_reporting.get())
     else:
         keep_trying(write)
 
@@ -94,7 +110,13 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
 
     @allow_on_event_loop
     def mget(self, keys: Sequence[str]) -> list[bytes | None]:
-        return list(map(keep_trying(partial(Result.read, keys)).get, keys))
+        if _is_reporting.get():  # The task's transaction may have failed, or have an old snapshot.
+            params = {"keys": integration.text_array(keys)}
+            rows = integration.fetch_outside_transaction("select_celery_results", params, get_results_alias())
+            found = {key: bytes(value) for key, value in rows}
+        else:
+            found = keep_trying(partial(Result.read, keys))
+        return list(map(found.get, keys))
 
     @allow_on_event_loop
     def set(self, key: str, value: str | bytes) -> None:
@@ -104,7 +126,9 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         if (row := _unwritten.get()) is not None and row["key"] == key:
             row.update(value=ensure_bytes(value), expires=self.expires or None)
         else:
-            _commit_at_once(lambda: Result.write([key], ensure_bytes(value), self.expires))
+            write = partial(Result.write, [key], ensure_bytes(value), self.expires)
+            params = {"key": key, "value": ensure_bytes(value), "expires": self.expires or None}
+            _commit_at_once(write, "insert_celery_result", params)
 
     def build_success(self, request: Any, value: Any) -> dict[str, Any] | None:
         """Build the result backend's row for a successful task as a dict, without saving it.
@@ -120,7 +144,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
 
     @allow_on_event_loop
     def delete(self, key: str) -> None:
-        _commit_at_once(lambda: get_rows(Result).filter(key=key).delete())
+        _commit_at_once(get_rows(Result).filter(key=key).delete, "delete_celery_result", {"key": key})
 
     def exception_safe_to_retry(self, exc: Exception) -> bool:
         """Tell Celery whether to retry a query that raised `exc`, if `result_backend_always_retry` is on."""

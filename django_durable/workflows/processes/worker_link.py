@@ -1,0 +1,72 @@
+"""A task process's end of the channel to its worker."""
+
+from __future__ import annotations
+
+import os
+import socket
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+
+from django_durable.database.kept import close_spare_connections
+from django_durable.workflows.processes.channel import ChannelMessage, Inbox, Kind
+
+
+class WorkerLink:
+    """The connection through which a task process sends messages to its worker."""
+
+    # This class implements `database.locks.Pool`, so that a wait for a lock can free the worker's slot.
+    size = 1
+    aside = 0
+
+    def __init__(self, channel: socket.socket) -> None:
+        self.inbox = Inbox(channel)
+        self._channel = channel
+        self._pid = os.getpid()
+        self._lock = threading.Lock()
+        self._asking = threading.Lock()
+
+    @property
+    def is_in_fork(self) -> bool:
+        """Whether the caller is in a child that the task's own code has forked.
+
+        Such a child must not message the worker.
+        """
+        return os.getpid() != self._pid
+
+    def send(self, kind: Kind, payload: bytes = b"", *, preceded_by: bytes = b"") -> None:
+        """Send a message to the worker, in one system call with any bytes in `preceded_by`."""
+        if not self.is_in_fork:
+            with self._lock:
+                self._channel.sendall(preceded_by + ChannelMessage(kind, payload).encode())
+
+    def ask(self, kind: Kind, answer: Kind, payload: bytes = b"") -> bytes:
+        """Send a message to the worker, and return the payload of its answer."""
+        with self._asking:
+            self.send(kind, payload)
+            while True:  # An earlier answer is left if a soft timeout has interrupted the wait for it.
+                message = self.inbox.receive()
+                if message is not None and message.kind == answer:
+                    return message.payload
+
+    @contextmanager
+    def guard_connection_wait(self) -> Iterator[Callable[[], None]]:
+        self.send(Kind.WANTS_CONNECTION)
+        try:
+            yield lambda: None  # The worker kills the process at a cancel or a time limit.
+        finally:
+            self.send(Kind.STOPS_WAITING)
+
+    @contextmanager
+    def step_aside(self) -> Iterator[None]:
+        is_disconnected = False
+        if not self.is_in_fork:
+            is_disconnected = close_spare_connections()
+        if not is_disconnected:
+            yield
+            return
+        self.send(Kind.LEAVES_SLOT)
+        try:
+            yield
+        finally:
+            self.ask(Kind.WANTS_SLOT, Kind.HAS_SLOT)
