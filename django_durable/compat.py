@@ -390,6 +390,14 @@ def inspect_query(queryset: Any) -> QueryFeatures:
     )
 
 
+def connect_first(signal: Signal, function: Callable[..., Any]) -> None:
+    """Connect a receiver so that it is called before those that are already connected."""
+    signal.connect(function, weak=False)
+    with signal.lock:
+        signal.receivers.sort(key=lambda entry: entry[1] is not function)
+        signal.sender_receivers_cache.clear()
+
+
 def is_only_receiver(signal: Signal, function: Callable[..., Any]) -> bool:
     """Return whether a function that was connected without a `dispatch_uid` is a signal's only receiver."""
     # Each entry begins with a lookup key, which holds the id() of the receiver and of its sender.

@@ -259,6 +259,15 @@ def test_atomic_blocks_and_commit_hooks_can_be_inspected_and_abandoned(db):
         thread.submit(check).result()
 
 
+def test_connect_first_puts_a_receiver_before_the_others():
+    signal = Signal(use_caching=True)
+    receivers = [lambda **kwargs: "earlier", lambda **kwargs: "first"]
+    signal.connect(receivers[0])
+    signal.send(Signal)
+    compat.connect_first(signal, receivers[1])
+    assert [response for _, response in signal.send(Signal)] == ["first", "earlier"]
+
+
 def test_set_running_loop_can_unset_and_restore_the_running_event_loop():
     async def hide():
         loop = compat.get_running_loop()

@@ -12,7 +12,7 @@ from copy import deepcopy
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
-from functools import cache
+from functools import cache, cached_property
 from types import NoneType
 from typing import Any, Self
 from uuid import UUID
@@ -20,10 +20,12 @@ from uuid import UUID
 from django.core.files import File
 from django.db.models import Model
 from django.db.models.base import ModelState
+from django.utils import functional
 
 Values = dict[str, Any]  # an instance's attributes by name
 
 ATTRIBUTE = "durable_baseline"  # of the instance's `_state`
+PREFETCHED = "_prefetched_objects_cache"
 MISSING = object()
 IMMUTABLE = frozenset(
     {NoneType, bool, int, float, str, bytes, Decimal, UUID, date, datetime, time, timedelta}
@@ -34,15 +36,19 @@ IMMUTABLE = frozenset(
 class Baseline:
     """The values of an instance that are known to have been in its row.
 
-    Copies of an instance share their baseline, so it is always replaced and never changed.
+    Several states of an instance may share a baseline, so it is always replaced and never changed.
     """
 
     values: Values
     tenants: Mapping[str, Any] = field(default_factory=dict)  # those that were active when it was loaded
-    # The values of the latest other instance of this row. refresh_from_db() copies its values from one.
+    # The id of the instance. A copy of it isn't reloaded, because it is usually meant as a snapshot.
+    owner: int | None = None
+    # The values and the state of the latest other instance of this row. refresh_from_db() copies from one.
     latest: Values = field(default_factory=dict)
+    latest_state: ModelState | None = None
     keeps_key: bool = False  # whether the primary key is restored after a step has called delete()
-    is_prefetched_by_steps: bool = False  # A replay wouldn't have the related objects that they prefetch.
+    step_caches: frozenset[str] = frozenset()  # the caches that steps have filled, which a replay would lack
+    assigned: frozenset[str] = frozenset()  # the attributes, other than fields, that were set explicitly
 
     def __deepcopy__(self, memo: object) -> Self:
         return self
@@ -53,13 +59,24 @@ class Baseline:
     def reduce_whole(self) -> tuple[Any, ...]:
         """Return what `pickle` needs to send the baseline to an isolated step."""
         values = {name: value for name, value in self.values.items() if value is not MISSING}
-        return Baseline, (values, self.tenants, self.latest, self.keeps_key, self.is_prefetched_by_steps)
+        latest = self._get_loaded_latest()
+        return Baseline, (
+            values,
+            self.tenants,
+            None,
+            latest,
+            None,
+            self.keeps_key,
+            self.step_caches,
+            self.assigned,
+        )
 
     def holds(self, name: str, value: Any) -> bool:
         """Return whether this value of a field came from the row or was saved to it."""
-        return is_same(value, self.values.get(name, MISSING)) or is_same(
-            value, self.latest.get(name, MISSING)
-        )
+        known = self.values.get(name, MISSING)
+        # An equal string that is another object has been assigned, perhaps to reset what a step has written.
+        is_known = value is known if type(known) is str and isinstance(value, str) else is_same(value, known)
+        return is_known or is_same(value, self._get_loaded_latest().get(name, MISSING))
 
     def with_values(self, values: Values) -> Baseline:
         latest = {name: value for name, value in self.latest.items() if name not in values}
@@ -69,14 +86,21 @@ class Baseline:
         """Return a baseline for which any value of these fields is an unsaved change."""
         return self.with_values(dict.fromkeys(names, MISSING))
 
+    def with_equal_values(self, loaded: Values, attributes: Mapping[str, Any]) -> Baseline:
+        """Return a baseline that includes those of the instance's attributes that equal the loaded values."""
+        equal = {
+            name: value for name, value in loaded.items() if is_same(attributes.get(name, MISSING), value)
+        }
+        strings = {name: attributes[name] for name in equal if isinstance(attributes[name], str)}
+        return self.with_values(equal | strings) if equal else self
+
     def settled(self, attributes: Mapping[str, Any]) -> Baseline:
         """Return a baseline that includes the values which the instance has taken from `latest`."""
-        taken = {
-            name: value
-            for name, value in self.latest.items()
-            if is_same(attributes.get(name, MISSING), value)
-        }
-        return self.with_values(taken) if taken else self
+        return self.with_equal_values(self._get_loaded_latest(), attributes)
+
+    def _get_loaded_latest(self) -> Values:
+        """Return `latest`, unless that instance was constructed by hand and so says nothing about the row."""
+        return {} if self.latest_state is not None and self.latest_state.adding else self.latest
 
 
 def get_baseline(state: ModelState) -> Baseline | None:
@@ -88,11 +112,22 @@ def set_baseline(state: ModelState, baseline: Baseline | None) -> None:
 
 
 def mark_unsaved(instance: Model, name: str) -> None:
-    """Count an assignment to a field as an unsaved change, even if it has assigned the old value."""
+    """Count an assignment as an unsaved change, even if it has assigned the old value."""
     baseline = get_baseline(instance._state)
-    attname = get_attnames(type(instance)).get(name)
-    if baseline is not None and attname is not None:
+    if baseline is None:
+        return
+    if (attname := get_attnames(type(instance)).get(name)) is not None:
         set_baseline(instance._state, baseline.without([attname]))
+    else:
+        set_baseline(instance._state, replace(baseline, assigned=baseline.assigned | {name}))
+
+
+@cache
+def list_caches(model: type[Model]) -> frozenset[str]:
+    """Return the attributes in which a model's instances cache what they have computed or prefetched."""
+    attributes = {name: value for base in reversed(model.__mro__) for name, value in vars(base).items()}
+    kinds = (cached_property, functional.cached_property)
+    return frozenset([PREFETCHED, *(name for name, value in attributes.items() if isinstance(value, kinds))])
 
 
 @cache

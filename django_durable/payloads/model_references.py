@@ -27,14 +27,21 @@ from django.utils.functional import Promise, SimpleLazyObject, empty
 from django.utils.safestring import SafeString, mark_safe
 
 from django_durable.exceptions import PayloadUnreadable, ReferenceLost
-from django_durable.payloads.baselines import Baseline, copy_values, get_baseline, mark_unsaved, set_baseline
+from django_durable.payloads.baselines import (
+    Baseline,
+    copy_values,
+    get_baseline,
+    mark_unsaved,
+    peek,
+    set_baseline,
+)
 from django_durable.payloads.model_labels import get_model
 from django_durable.payloads.supported_types import Codec, add_codec
 
 INSTANCE_TAG, REFERENCE_TAG = "model", "model.lazy"
 MARK = '"model'  # The tag of every model reference starts with this, even inside a recorded error.
 SELECTION = "durable.selection:"  # the prefix of the streams that hold the keys of selections
-WITHOUT_ROW = ("pk", "__class__", "_meta")  # the attributes that are the same whatever the row holds
+WITHOUT_ROW = ("pk", "__class__", "_meta", "_is_pk_set")  # the attributes that no row can change
 
 _pending: ContextVar[list[Reference] | None] = ContextVar("durable_late_values", default=None)
 is_in_run: ContextVar[bool] = ContextVar("durable_references_in_run", default=False)
@@ -152,7 +159,10 @@ class Reference(Lazy):
             self._setup()
         instance: models.Model = self._wrapped
         lender = lender_here.get()
-        if lender is not None and attribute not in (*WITHOUT_ROW, *list_key_names(type(instance))):
+        if lender is None or attribute in WITHOUT_ROW or attribute in list_key_names(type(instance)):
+            return instance
+        # A filter on an instance looks for attributes that it doesn't have.
+        if hasattr(type(instance), attribute) or attribute in peek(vars(instance)):
             lender.load(instance)
         return instance
 
@@ -190,7 +200,9 @@ class Reference(Lazy):
             self.__dict__["_setupfunc"] = partial(_reraise, ReferenceLost(label, key))
         elif get_loaded(self) is None:  # A concurrent step may have been quicker.
             baseline = get_baseline(row._state) or Baseline({})
-            set_baseline(row._state, Baseline(copy_values(row, vars(row)), baseline.tenants, keeps_key=True))
+            set_baseline(
+                row._state, Baseline(copy_values(row, vars(row)), baseline.tenants, id(row), keeps_key=True)
+            )
             if (lender := lender_here.get()) is not None:
                 lender.lend(row, is_fresh=True)
             self.__dict__["_wrapped"] = row
@@ -226,7 +238,7 @@ def find_missing(references: Sequence[Reference]) -> list[int]:
         try:
             keys = {position: _name_key(rows.model, key)["pk"] for position, key in keys.items()}
             with transaction.atomic(using) if connections[using].in_atomic_block else nullcontext():
-                if rows.filter(pk__in=keys.values()).count() < len(keys):
+                if rows.filter(pk__in=list(keys.values())).count() < len(keys):
                     missing += (each for each, key in keys.items() if not rows.filter(pk=key).exists())
         except (ProgrammingError, ValidationError):
             # The code may activate the table's tenant first. If not, it gets this error when it uses the row.

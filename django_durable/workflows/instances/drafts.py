@@ -9,7 +9,8 @@ with the instance's unsaved changes. If the attempt succeeds, the draft is merge
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable, Collection, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import nullcontext
 from copy import copy
 from dataclasses import replace
@@ -18,25 +19,25 @@ from typing import Any, Protocol
 from django.db import DEFAULT_DB_ALIAS
 from django.db.models import Model
 from django.db.models.fields.reverse_related import OneToOneRel
-from django.utils.functional import cached_property
 
 from django_durable import compat
 from django_durable.database.tenants import Tenants, get_active, override
 from django_durable.payloads.baselines import (
     IMMUTABLE,
     MISSING,
+    PREFETCHED,
     Baseline,
     Values,
     copy_values,
     get_attnames,
     get_baseline,
     is_same,
+    list_caches,
     peek,
     set_baseline,
 )
-from django_durable.payloads.model_references import Reference, fetch_rows, list_key_names
-
-PREFETCHED = "_prefetched_objects_cache"
+from django_durable.payloads.model_references import Reference, fetch_rows, get_loaded, list_key_names
+from django_durable.workflows.instances.tracking import Writes, locate
 
 
 class User(Protocol):
@@ -148,7 +149,7 @@ class Draft:
         fields = set(get_attnames(self.model).values()).difference(list_key_names(self.model))
         self._hidden_fields = fields if self._needs_row else set()
         # Async code can't compute a cached value again if that takes a query.
-        self._hidden_caches = set() if user.is_async else self._list_caches(baseline)
+        self._hidden_caches = set() if user.is_async else self._list_outdated_caches(baseline)
         hidden = self._hidden_fields | self._hidden_caches
         visible = {name: value for name, value in self._initial.items() if name not in hidden}
         self.attributes = LazyDict(self, self._initial, visible | {"_state": self.state})
@@ -172,6 +173,21 @@ class Draft:
     def is_stale(self) -> bool:
         return self._needs_row and not self.is_loaded and bool(self.users)
 
+    @property
+    def tracks_changes(self) -> bool:
+        """Whether the model's own code may have stored the loaded values, in order to notice changes."""
+        loaders = [
+            vars(base).keys() & {"__init__", "from_db"}
+            for base in self.model.__mro__[:-1]
+            if base is not Model
+        ]
+        baseline = get_baseline(self.state)
+        # A receiver of post_init has set the attributes that are in the baseline.
+        names = (
+            self.before.keys() if any(loaders) or baseline is None else self.before.keys() & baseline.values
+        )
+        return bool(names - get_attnames(self.model).keys() - list_caches(self.model))
+
     def get_committed(self) -> Values:
         """Return the original attributes, without the changes that this attempt has made in place."""
         return {
@@ -192,7 +208,13 @@ class Draft:
         if not self.is_stale:
             self.receive(None)
         elif compat.get_running_loop() is None:
-            reload([peer for peer in self.peers or [self] if peer.is_stale])
+            peers = [peer for peer in self.peers or [self] if peer.is_stale]
+            reload(peers)
+            make_peers(
+                [each for peer in peers for each in peek(peer.state.fields_cache).values()]
+                if self.peers
+                else []
+            )
         return self.is_loaded
 
     def receive(self, row: Model | None) -> None:
@@ -201,9 +223,11 @@ class Draft:
             return
         values = {name: value for name, value in self._initial.items() if name in self._hidden_fields}
         if row is not None and (baseline := get_baseline(self.state)) is not None:
-            values |= self._choose_values(vars(row), baseline)
+            values |= self._choose_values(row, baseline)
             self._fetched = copy_values(row, vars(row))
-            set_baseline(self.state, baseline.with_values(self._fetched))
+            set_baseline(
+                self.state, baseline.with_values(self._fetched).with_equal_values(self._fetched, values)
+            )
         assigned = self._list_assigned()
         self.attributes.update({name: value for name, value in values.items() if name not in assigned})
         for name, related in self._related.items():
@@ -219,18 +243,24 @@ class Draft:
             if field.name in self._related and field.name not in self.state.fields_cache:
                 getattr(self.instance, field.name)
 
-    def note_writes(self, columns: Collection[tuple[str, str]]) -> None:
-        """Update the baseline after an attempt that has written to these (table, column) pairs."""
+    def note_writes(self, writes: Writes) -> None:
+        """Update the baseline after an attempt that has made these writes."""
         baseline = get_baseline(self.state)
         if baseline is None:
             return
         if not self.is_loaded:
             baseline = baseline.without(self._list_assigned())
-        fields = self.model._meta.concrete_fields if columns else ()
-        names = [each.attname for each in fields if (each.model._meta.db_table, each.column) in columns]
-        set_baseline(
-            self.state, baseline.with_values(copy_values(self.instance, peek(self.attributes), names))
-        )
+        attributes = peek(self.attributes)
+        was_inserted = self.original["_state"].adding and not self.state.adding
+        is_from_bulk_create = was_inserted and baseline.values.get(self.model._meta.pk.attname) is None
+        saved = []
+        for field in self.model._meta.concrete_fields if writes.updates or is_from_bulk_create else ():
+            is_from_bulk_update = writes.updates.get(locate(self.instance, field))
+            # After update(), code often sets the same value on the instance. An older change stays unsaved.
+            is_mirrored = is_from_bulk_update is not None and not self._is_older_change(field.attname)
+            if is_from_bulk_create or is_from_bulk_update or is_mirrored:
+                saved.append(field.attname)
+        set_baseline(self.state, baseline.with_values(copy_values(self.instance, attributes, saved)))
 
     def release(self, user: User, *, has_succeeded: bool) -> None:
         """End an attempt's use of the draft. After the last one, merge the draft or discard it."""
@@ -249,7 +279,7 @@ class Draft:
 
     def _has_row(self, baseline: Baseline | None) -> bool:
         """Return whether the instance still has the primary key with which it was loaded or saved."""
-        if baseline is None or self.state.adding:
+        if baseline is None or self.state.adding or baseline.owner not in (None, id(self.original_instance)):
             return False
         for field in self.model._meta.pk_fields:
             part = self.before.get(field.attname)
@@ -258,33 +288,74 @@ class Draft:
                 return False
         return True
 
+    def _is_older_change(self, name: str) -> bool:
+        """Return whether a field still has an unsaved value that it had before this attempt."""
+        before = self.before.get(name, MISSING)
+        baseline = get_baseline(self.original["_state"]) or Baseline({})
+        return is_same(dict.get(self.attributes, name), before) and not baseline.holds(name, before)
+
     def _list_assigned(self) -> set[str]:
         """Before the row is loaded, return the fields that the attempt has assigned."""
         return self._hidden_fields.intersection(peek(self.attributes))
 
-    def _list_caches(self, baseline: Baseline | None) -> set[str]:
-        """Return the attributes that hold what earlier code has computed from the old rows."""
-        caches = set(_list_cached_properties(self.model))
-        if baseline is not None and baseline.is_prefetched_by_steps:
-            caches.add(PREFETCHED)
+    def _list_outdated_caches(self, baseline: Baseline | None) -> set[str]:
+        """Return the attributes that hold what earlier steps have computed from the old rows."""
+        if baseline is None:
+            return set()
+        caches = set(baseline.step_caches - baseline.assigned)
+        if PREFETCHED in caches and self._has_unsaved_changes(_list_prefetched(self.before)):
+            caches.remove(PREFETCHED)
         return caches
 
-    def _choose_values(self, fetched: Values, baseline: Baseline) -> Values:
-        """Return the fetched values that replace the instance's own."""
+    def _choose_values(self, row: Model, baseline: Baseline) -> Values:
+        """Return the values of a new instance of the row that replace this instance's own."""
+        fetched = {name: value for name, value in vars(row).items() if name != "_state"}
         fields = get_attnames(self.model)
         chosen = {}
-        for name, value in fetched.items():
+        for name in self._hidden_fields.intersection(fetched):
             own = self.before.get(name, MISSING)
-            if name == "_state" or is_same(own, value):
-                continue  # Keeping the old object keeps it linked to other variables that refer to it.
-            if name in fields:
-                is_replaced = name in self._hidden_fields and (own is MISSING or baseline.holds(name, own))
-            else:  # A model may note the values with which it was loaded, in order to notice changes.
-                is_plain = type(value) in IMMUTABLE or type(value) is dict
-                is_replaced = is_plain and not is_same(value, baseline.values.get(name, value))
+            # If the value is equal, the old object stays linked to the other variables that refer to it.
+            if not is_same(own, fetched[name]) and (own is MISSING or baseline.holds(name, own)):
+                chosen[name] = fetched[name]
+
+        # A model may keep the values with which it was loaded, in order to notice changes.
+        new_values = list(chosen.values())
+        for name in fetched.keys() - fields.keys() - baseline.assigned:
+            value = fetched[name]
+            if type(value) not in IMMUTABLE and type(value) is not dict:
+                is_replaced = _rebind(value, row, self.instance)
+            elif name in baseline.values:
+                is_replaced = not is_same(value, baseline.values[name])
+            else:
+                kept = value.values() if type(value) is dict else [value]
+                is_replaced = any(is_same(each, new) for each in kept for new in new_values)
             if is_replaced:
                 chosen[name] = value
         return chosen
+
+    def _has_unsaved_changes(self, related: list[Any]) -> bool:
+        """Return whether these related objects, or those that they lead to, have unsaved changes."""
+        seen = {id(self.original_instance)}
+        while related:
+            instance = related.pop()
+            if type(instance) is Reference:
+                instance = get_loaded(instance)
+            if instance is None or id(instance) in seen:
+                continue
+            seen.add(id(instance))
+            attributes = peek(vars(instance))
+            state = attributes.pop("_state")
+            baseline = get_baseline(state)
+            if baseline is None or state.adding:
+                return True
+            ignored = {
+                *list_key_names(instance._meta.model),
+                *baseline.step_caches,
+            }  # delete() clears the key.
+            if not all(name in ignored or baseline.holds(name, value) for name, value in attributes.items()):
+                return True
+            related += [*peek(state.fields_cache).values(), *_list_prefetched(attributes)]
+        return False
 
     def _is_still_related(self, name: str, related: Any, values: Values) -> bool:
         """Return whether a cached related object stays, now that the fields have these values."""
@@ -297,7 +368,7 @@ class Draft:
         # Only a query can tell which row refers to this one now.
         if related is None:
             return False
-        return type(related) is Reference or user.has(related) or _has_unsaved_changes(related)
+        return type(related) is Reference or user.has(related) or self._has_unsaved_changes([related])
 
     def _merge(self, user: User) -> None:
         state = self.original["_state"]
@@ -309,8 +380,8 @@ class Draft:
             for name in list_key_names(self.model):
                 if attributes.get(name) is None:
                     attributes[name] = self.before.get(name)
-        if attributes.get(PREFETCHED) and not self.before.get(PREFETCHED):
-            baseline = replace(baseline, is_prefetched_by_steps=True)
+        new_caches = list_caches(self.model).intersection(attributes.keys() - self.before.keys())
+        baseline = replace(baseline, step_caches=baseline.step_caches | new_caches)
 
         merged = self._add_concurrent_changes(attributes, baseline)
         self.original.update(merged)
@@ -381,6 +452,15 @@ def reload(wanted: Sequence[WantedRow]) -> None:
         each.receive(row)
 
 
+def make_peers(instances: Iterable[Any]) -> None:
+    """Have the first use of one of these lent instances also reload the others of its model."""
+    groups: defaultdict[tuple[Any, ...], list[Draft]] = defaultdict(list)
+    for instance in {id(each): each for each in instances if issubclass(type(each), Model)}.values():
+        if (draft := get_draft(instance)) is not None:
+            draft.peers = groups[describe_source(draft)]
+            draft.peers.append(draft)
+
+
 def describe_source(wanted: WantedRow) -> tuple[Any, ...]:
     """Return a value that identifies a row's table, database and tenant."""
     schemas = [(alias, each.tenant.schema_name) for alias, each in wanted.tenants.items()]
@@ -402,20 +482,18 @@ def _combine(before: Any, ours: Any, theirs: Any) -> Any:
     return ours
 
 
-def _has_unsaved_changes(instance: Model) -> bool:
-    baseline = get_baseline(instance._state)
-    if baseline is None or instance._state.adding:
-        return True
-    ignored = {"_state", *list_key_names(type(instance))}  # delete() clears the key.
-    attributes = peek(vars(instance)).items()
-    return not all(name in ignored or baseline.holds(name, value) for name, value in attributes)
+def _rebind(value: Any, row: Model, instance: Model) -> bool:
+    """If an object such as a field tracker refers to `row`, make it refer to `instance`, and return True."""
+    attributes = getattr(value, "__dict__", {})
+    names = [name for name, each in attributes.items() if each is row]
+    for name in names:
+        attributes[name] = instance
+    return bool(names)
 
 
-@functools.cache
-def _list_cached_properties(model: type[Model]) -> list[str]:
-    kinds = (cached_property, functools.cached_property)
-    attributes = {name: value for base in reversed(model.__mro__) for name, value in vars(base).items()}
-    return [name for name, value in attributes.items() if isinstance(value, kinds)]
+def _list_prefetched(attributes: Values) -> list[Any]:
+    querysets = attributes.get(PREFETCHED, {}).values()
+    return [instance for queryset in querysets for instance in queryset._result_cache or ()]
 
 
 @functools.cache

@@ -21,11 +21,20 @@ from django.db.models import Model, QuerySet
 from django_durable.database import tenants
 from django_durable.exceptions import PayloadUnreadable
 from django_durable.payloads.baselines import IMMUTABLE
-from django_durable.payloads.model_labels import get_model
+from django_durable.payloads.model_labels import find_model, get_model
 from django_durable.payloads.model_references import Reference, get_loaded, get_unfetched, lender_here
 from django_durable.registry import Call
-from django_durable.workflows.instances.drafts import Draft, WantedRow, describe_source, get_draft, reload
+from django_durable.workflows.instances.drafts import (
+    Draft,
+    WantedRow,
+    describe_source,
+    get_draft,
+    make_peers,
+    reload,
+)
 from django_durable.workflows.instances.tracking import Writes, watch_refreshes, writes_here
+
+DICT_VALUES: Any = type({}.values())
 
 _lock = threading.RLock()  # The sync and the async steps of a run begin and end on different threads.
 
@@ -55,14 +64,13 @@ class Lender:
         writes_here.reset(self._tokens[1])
         with _lock:
             self._is_over = True
-            columns = self._writes.list_updated_columns() if self._drafts else set()
             for draft in self._drafts:
                 draft.is_insert_committed |= id(draft.instance) in self._writes.inserted
                 if error is None:
-                    draft.note_writes(columns)
+                    draft.note_writes(self._writes)
                 draft.release(self, has_succeeded=error is None)
         if (outer := writes_here.get()) is not None:
-            outer.include(self._writes)
+            outer.inserted |= self._writes.inserted
         self._drafts.clear()
         self._by_id.clear()
         self._searched.clear()
@@ -146,6 +154,7 @@ class Lender:
         self._drafts.append(draft)
         self._by_id[id(instance)] = draft
         self._by_id[id(draft.instance)] = draft
+        self._writes.watch(draft.model)
         watch_refreshes(draft.instance)
         return draft
 
@@ -154,7 +163,9 @@ class Lender:
         if kind in IMMUTABLE or (kind in (dict, list) and _is_plain_data(value)):
             return value
         if issubclass(kind, Model):
-            return self.lend(value)
+            instance = self.lend(value)
+            self._load_tracking_models([instance])
+            return instance
         if issubclass(kind, type | ModuleType) or kind is Reference:
             self._search([value])
         else:
@@ -165,7 +176,7 @@ class Lender:
         """Lend the instances among these values, and those that are nested in them."""
         pending = [values]
         while pending:
-            peers: defaultdict[tuple[Any, ...], list[Draft]] = defaultdict(list)
+            instances = []
             for value in _skip_immutable(pending.pop()):
                 if id(value) in self._searched:
                     continue
@@ -174,17 +185,24 @@ class Lender:
                     self._lend_reference(value)
                 elif issubclass(type(value), Model):
                     # A container can't be given a copy, because the step may change the container too.
-                    draft = self._by_id.get(id(self.lend(value, may_copy=False)))
-                    if draft is not None:
-                        draft.peers = peers[describe_source(draft)]
-                        draft.peers.append(draft)
+                    instances.append(self.lend(value, may_copy=False))
                 else:
                     pending.append(_list_members(value))
+            make_peers(instances)
+            self._load_tracking_models(instances)
+
+    def _load_tracking_models(self, instances: Iterable[Model]) -> None:
+        """Reload the instances that keep their loaded values, which code may read before it reads a field."""
+        for instance in () if self.is_async else instances:
+            if (draft := self._by_id.get(id(instance))) is not None and draft.tracks_changes:
+                draft.load()
 
     def _lend_reference(self, reference: Reference) -> None:
         instance = get_loaded(reference)
         if instance is None:
             self._unfetched.append(reference)
+            if (model := find_model(reference._reference[0])) is not None:
+                self._writes.watch(model)
         else:
             self.lend(instance)
 
@@ -228,13 +246,15 @@ def _list_members(value: Any) -> Iterable[Any]:
     kind = type(value)
     if issubclass(kind, dict):
         return [*dict.keys(value), *dict.values(value)]
-    for container in (list, tuple, set, frozenset, deque):
+    for container in (list, tuple, set, frozenset, deque, DICT_VALUES):
         if issubclass(kind, container):
             return container.__iter__(value)
     if issubclass(kind, QuerySet):
         return vars(value).get("_result_cache") or ()
     if kind is MethodType:
-        return [value.__self__]
+        owner = value.__self__
+        has_own_rules = issubclass(type(owner), Model | type | ModuleType) or type(owner) is Reference
+        return [owner] if has_own_rules else [owner, *_list_attributes(owner)]
     if issubclass(kind, partial):
         return [value.func, value.args, value.keywords]
     if is_dataclass(kind):

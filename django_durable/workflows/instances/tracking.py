@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Collection
+from collections.abc import Collection, Hashable, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
 from functools import cache
@@ -17,7 +17,7 @@ from typing import Any
 from weakref import WeakValueDictionary
 
 from django.db import connections
-from django.db.models import Model
+from django.db.models import Field, Model
 from django.db.models.signals import post_init, post_save
 
 from django_durable import compat
@@ -27,13 +27,15 @@ from django_durable.payloads.baselines import (
     copy_values,
     get_attnames,
     get_baseline,
+    list_caches,
     peek,
     set_baseline,
 )
 from django_durable.registry import steps
 
 UPDATE = re.compile(r'^UPDATE "(.+?)" SET ')
-ASSIGNMENT = re.compile(r'(?:SET|,) "([^"]+)" = ')
+ASSIGNMENT = re.compile(r'(?:SET|,) "([^"]+)" = (\(?CASE WHEN)?')
+KEY_CONDITION = r'(?:WHERE|AND) \(?"{table}"\."{column}" (?:= %s|IN \((?:%s, )*%s\))'
 
 # The instances that a run has lent to steps: model -> primary key -> id of the instance -> instance.
 LentInstances = dict[type[Model], defaultdict[Any, WeakValueDictionary[int, Model]]]
@@ -43,21 +45,33 @@ LentInstances = dict[type[Model], defaultdict[Any, WeakValueDictionary[int, Mode
 class Writes:
     """What an attempt of a step has written, as far as its instances don't show that themselves."""
 
-    updates: dict[str, list[str]] = field(default_factory=dict)  # statements by table, except those of save()
+    # The tables of the attempt's instances, each with the column of its primary key.
+    tables: dict[str, str] = field(default_factory=dict)
+    # The (table, primary key, column) of each value that it has updated other than with save(), and whether
+    # it has used bulk_update() for that.
+    updates: dict[tuple[str, Any, str], bool] = field(default_factory=dict)
     inserted: set[int] = field(default_factory=set)  # the ids of the instances whose insert is committed
 
-    def list_updated_columns(self) -> set[tuple[str, str]]:
-        return {
-            (table, column)
-            for table, statements in self.updates.items()
-            for statement in set(statements)
-            for column in ASSIGNMENT.findall(statement)
-        }
+    def watch(self, model: type[Model]) -> None:
+        for each in (model, *model._meta.get_parent_list()):
+            self.tables[each._meta.db_table] = each._meta.pk.column or ""
 
-    def include(self, other: Writes) -> None:
-        self.inserted |= other.inserted
-        for table, statements in other.updates.items():
-            self.updates.setdefault(table, []).extend(set(statements))
+    def add_update(self, table: str, statement: str, params: Sequence[Any]) -> None:
+        """Note the values that a statement has changed, if it selects its rows by their primary keys."""
+        pattern = KEY_CONDITION.format(table=re.escape(table), column=re.escape(self.tables[table]))
+        if condition := re.search(pattern, statement):
+            first = statement.count("%s", 0, condition.start())
+            keys = params[first : first + condition[0].count("%s")]
+            for column, case in set(ASSIGNMENT.findall(statement)):
+                self.updates.update(
+                    {(table, key, column): bool(case) for key in keys if isinstance(key, Hashable)}
+                )
+
+
+def locate(instance: Model, field: Field[Any, Any]) -> tuple[str, Any, str]:
+    """Return the table, the primary key and the column that hold an instance's field."""
+    options = field.model._meta
+    return options.db_table, dict.get(vars(instance), options.pk.attname), field.column or ""
 
 
 writes_here: ContextVar[Writes | None] = ContextVar("durable_writes", default=None)
@@ -88,17 +102,19 @@ def watch_refreshes(instance: Model) -> None:
         lent.setdefault(type(instance), defaultdict(WeakValueDictionary))[key][id(instance)] = instance
 
 
-def note_statement(statement: str) -> None:
-    """Tell the current attempt of a step, if there is one, about an SQL statement that it has sent."""
+def note_statement(statement: str, params: Any) -> None:
+    """Tell the current attempt of a step, if there is one, about an SQL statement that it is sending."""
     writes = writes_here.get()
-    if writes is not None and (update := UPDATE.match(statement)):
-        writes.updates.setdefault(update[1], []).append(statement)
+    if writes is None or not writes.tables or type(params) not in (list, tuple):
+        return
+    if (update := UPDATE.match(statement)) and update[1] in writes.tables:
+        writes.add_update(update[1], statement, params)
 
 
 @cache
 def _connect() -> None:
     post_init.connect(_created, weak=False)
-    post_save.connect(_saved, weak=False)
+    compat.connect_first(post_save, _saved)  # What another receiver sets has not been saved.
 
 
 def _has_steps() -> bool:
@@ -111,14 +127,16 @@ def _created(sender: type[Model], instance: Model, **kwargs: Any) -> None:
     if lent is None:
         return
     values = copy_values(instance, vars(instance))
-    baseline = Baseline(values, tenants.get_active(), is_prefetched_by_steps=writes_here.get() is not None)
+    baseline = Baseline(values, tenants.get_active(), id(instance))
+    if writes_here.get() is not None:
+        baseline.step_caches = list_caches(type(instance))
     set_baseline(instance._state, baseline)
     if sender in lent:
         for other in list(lent[sender].get(_get_key(instance), {}).values()):
             known = get_baseline(other._state)
             if known is not None and known.tenants == baseline.tenants:
                 known = known.settled(peek(vars(other)))
-                set_baseline(other._state, replace(known, latest=baseline.values))
+                set_baseline(other._state, replace(known, latest=values, latest_state=instance._state))
 
 
 def _saved(
@@ -129,15 +147,16 @@ def _saved(
     update_fields: Collection[str] | None,
     **kwargs: Any,
 ) -> None:
+    attnames = get_attnames(type(instance))
+    names = {attnames[name] for name in update_fields or attnames if name in attnames}
     if (writes := writes_here.get()) is not None:
         if created and not compat.is_in_own_transaction(connections[using]):
             writes.inserted.add(id(instance))
-        for model in () if created else (sender, *sender._meta.get_parent_list()):
-            del writes.updates.get(model._meta.db_table, [])[-1:]
+        for each in instance._meta.concrete_fields if writes.updates else ():
+            if each.attname in names:
+                writes.updates.pop(locate(instance, each), None)
     if _lent.get() is None:
         return
-    attnames = get_attnames(type(instance))
-    names = {attnames[name] for name in update_fields or attnames if name in attnames}
     values = copy_values(instance, vars(instance), names)
     baseline = get_baseline(instance._state)
     if baseline is None:

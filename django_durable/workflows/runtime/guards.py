@@ -150,7 +150,7 @@ def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
         if isinstance(sql, str) and (query := QUERY.match(sql)):
             _warn_about_query(context, is_write=bool(query["write"]))
     elif isinstance(sql, str):
-        note_statement(sql)
+        note_statement(sql, rest[0])
     return execute(sql, *rest)
 
 

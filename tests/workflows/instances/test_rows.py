@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import copy
+import inspect
 import pickle
 from dataclasses import dataclass
 from importlib import import_module
@@ -11,7 +12,8 @@ from types import SimpleNamespace
 
 import pytest
 from django.db import connection
-from django.db.models import F, prefetch_related_objects
+from django.db.models import F, Model, prefetch_related_objects
+from django.db.models.signals import post_save
 from django.forms import model_to_dict
 from django.test.utils import CaptureQueriesContext
 
@@ -44,7 +46,7 @@ def execute(request, account):
         def sync_body(given):
             return body(given if is_argument else Account.objects.get(pk=account.pk))
 
-        function = async_body if asyncio.iscoroutinefunction(body) else sync_body
+        function = async_body if inspect.iscoroutinefunction(body) else sync_body
         run = workflow(name="rows.body")(function).enqueue(account if is_argument else None)
         drain()
         return run.result(timeout=0)
@@ -92,8 +94,9 @@ class TestFailedAttempts:
             (Box, lambda value: value.account),
             (lambda row: SimpleNamespace(rows=[row]), lambda value: value.rows[0]),
             (lambda row: row.save, lambda value: value.__self__),
+            (lambda row: {1: row}.values(), lambda value: next(iter(value))),
         ],
-        ids=["plain", "nested", "dataclass", "object", "method"],
+        ids=["plain", "nested", "dataclass", "object", "method", "values"],
     )
     def test_a_retried_atomic_step_adds_once(self, execute, wrap, unwrap):
         @step(atomic=True, **RETRIED)
@@ -199,7 +202,7 @@ class TestCurrentRows:
             "account.balance = 5; account.save()",
             "account.balance = F('balance') + 5; account.save(update_fields=['balance'])",
             "account.balance = 5; Account.objects.bulk_update([account], ['balance'])",
-            "Account.objects.update(balance=account.balance + 5); account.balance = 5",
+            "Account.objects.filter(pk=account.pk).update(balance=F('balance') + 5); account.balance = 5",
             "connection.cursor().execute('update testapp_account set balance=5'); account.refresh_from_db()",
         ],
     )
@@ -284,23 +287,30 @@ class TestCurrentRows:
 
         assert execute(body) == ((0, 1), (4, 2))
 
-    def test_a_model_that_notes_its_loaded_values_notes_the_current_ones(self, account, monkeypatch):
-        def from_db(cls, *args, **kwargs):
-            instance = super(Account, cls).from_db(*args, **kwargs)
-            instance.loaded_name = instance.name
-            return instance
+    def test_a_model_that_tracks_its_changes_sees_none_after_a_reload(self, execute, monkeypatch):
+        def initialize(self, *args, **kwargs):
+            Model.__init__(self, *args, **kwargs)
+            self.loaded_name = self.name
+            self.tracker = SimpleNamespace(instance=self, name=self.name)
 
-        monkeypatch.setattr(Account, "from_db", classmethod(from_db))
-
-        @workflow
         def body(account):
             evaluate(account, "account.name")
             change(name="new")
-            return evaluate(account, "account.loaded_name")
+            expression = "account.loaded_name, account.tracker.name, account.tracker.instance is account"
+            return evaluate(account.save.__self__, expression)
 
-        run = body.enqueue(account)
-        drain()
-        assert run.result() == "new"
+        monkeypatch.setattr(Account, "__init__", initialize)
+        assert execute(body) == ("new", "new", True)
+
+    def test_an_instance_from_bulk_create_follows_its_row(self, execute):
+        def body(account):
+            other = Account(owner=account.owner)
+            other.balance = 1
+            perform(other, "Account.objects.bulk_create([account])")
+            change(balance=2)
+            return evaluate(other, "account.balance")
+
+        assert execute(body) == 2
 
     def test_a_deleted_row_keeps_its_loaded_values(self, execute):
         async def body(account):
@@ -364,17 +374,86 @@ class TestUnsavedChanges:
         execute(body)
         assert Account.objects.values_list("name", "visits", "balance").get() == ("new", 1, 2)
 
-    def test_assigning_the_loaded_value_to_an_argument_is_a_change(self, account):
-        @workflow
+    def test_assigning_the_loaded_value_is_a_change(self, execute):
         def body(account):
             evaluate(account, "account.name")
             change(name="processing")
-            account.name = ""
+            account.name = "idle"
             perform(account, "account.save()")
 
-        body.enqueue(account)
-        drain()
-        assert Account.objects.get().name == ""
+        Account.objects.update(name="idle")
+        execute(body)
+        assert Account.objects.get().name == "idle"
+
+    @pytest.mark.parametrize(
+        "statement",
+        [
+            "account.name; Account.objects.exclude(pk=account.pk).update(name='other')",
+            "Account.objects.filter(pk=account.pk).update(name=account.name + ' for now')",
+            "Account(owner=account.owner, pk=account.pk + 1, name=account.name).save()",
+            "Account(pk=account.pk, name=account.name)",
+        ],
+    )
+    def test_they_stay_if_a_step_writes_that_column_in_another_way(self, execute, statement):
+        def body(account):
+            account.name = "new"
+            perform(account, statement)
+            return evaluate(account, "account.name")
+
+        assert execute(body) == "new"
+
+    def test_they_stay_until_their_own_chunk_is_updated(self, execute):
+        def body(account):
+            accounts = [account, Account.objects.create(owner=account.owner)]
+            perform(accounts, "for each in account: each.balance = 9")
+            for index in range(2):
+                perform(accounts, f"Account.objects.bulk_update([account[{index}]], ['balance'])")
+
+        execute(body)
+        assert [row.balance for row in Account.objects.all()] == [9, 9]
+
+    def test_a_value_that_a_receiver_sets_after_the_save_is_unsaved(self, execute, request):
+        def number(instance, created, **kwargs):
+            if created:
+                instance.name = "numbered"
+
+        def body(account):
+            post_save.connect(number, Owner)
+            request.addfinalizer(lambda: post_save.disconnect(number, Owner))
+            owner = Owner()
+            perform(owner, "account.save()")
+            return evaluate(owner, "account.name")
+
+        assert execute(body) == "numbered"
+
+    def test_they_stay_in_objects_that_a_step_has_prefetched(self, execute):
+        @step
+        def rename(account):
+            prefetch_related_objects([account.owner], "account_set")
+            account.owner.account_set.all()[0].name = "new"
+
+        def body(account):
+            rename(account)
+            return evaluate(account, "account.owner.account_set.all()[0].name")
+
+        assert execute(body) == "new"
+
+    def test_a_cached_property_that_the_workflow_function_has_set_stays(self, execute):
+        def body(account):
+            account.double = 7
+            return evaluate(account, "account.double"), evaluate(account, "account.double")
+
+        assert execute(body) == (7, 7)
+
+    @pytest.mark.parametrize("make_copy", [copy.copy, copy.deepcopy])
+    def test_a_copy_of_an_instance_keeps_its_values(self, execute, make_copy):
+        def body(account):
+            account.name  # noqa: B018
+            old = make_copy(account)
+            change(balance=1)
+            return evaluate([old, account], "[each.balance for each in account]")
+
+        assert execute(body) == [0, 1]
 
     def test_other_mutable_arguments_are_not_copied(self, execute):
         @step
@@ -541,3 +620,23 @@ class TestQueries:
         run = body.enqueue()
         drain()
         assert run.result() == (1, [1, 1], {"notes"})
+
+    def test_the_related_objects_of_a_list_are_reloaded_with_one_query(self, account):
+        @workflow
+        def body():
+            accounts = list(Account.objects.select_related("owner"))
+            return self.count(lambda: evaluate(accounts, "[row.owner.name for row in account]"))
+
+        for _ in range(3):
+            Account.objects.create(owner=Owner.objects.create())
+        run = body.enqueue()
+        drain()
+        assert run.result() == 2
+
+    def test_a_filter_on_a_loaded_instance_does_not_reload_it(self, execute):
+        def body(account):
+            owner = step(name="owner")(lambda: Owner.objects.get())()
+            evaluate(owner, "account.name")
+            return self.count(lambda: evaluate(owner, "Account.objects.filter(owner=account).count()"))
+
+        assert execute(body) == 1
