@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from asgiref.sync import async_to_sync, sync_to_async
 
-from django_durable import Status, cancelled, control, sleep, step, workflow
+from django_durable import Status, asleep, cancelled, control, sleep, step, workflow
 from django_durable.models import Queue, Undo, WorkflowStatus
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
@@ -123,6 +123,51 @@ def test_a_concurrent_step_is_not_cut_off(worker, close_gate, steps, caplog):
     finish(worker, run)
     assert steps.calls[2:] == ["next"]
     assert [record.message for record in caplog.records if record.levelname == "WARNING"] == []
+
+
+@pytest.mark.parametrize("kind", ["sync", "async"])
+def test_a_timeout_around_a_step_does_not_expire_while_the_step_may_not_begin(
+    worker, close_gate, steps, kind
+):
+    @step
+    async def upload():
+        while not steps.calls:
+            await asyncio.sleep(0.01)
+        await asyncio.sleep(2.5)
+
+    async def branch():
+        await steps.wait_for_gate.acall()
+        async with asyncio.timeout(2):
+            await (steps.note if kind == "sync" else steps.anote).acall("next")
+
+    async def body():
+        await asyncio.gather(upload(), branch())
+
+    finish(worker, suspend(worker, close_gate, steps, body))
+    assert steps.calls == ["cancelled: False", "next"]
+
+
+def test_a_sleep_ends_beside_a_step_that_is_still_executing(worker, close_gate, steps):
+    @step
+    async def hang():
+        await asyncio.sleep(60)
+
+    async def nap():
+        await steps.wait_for_gate.acall()
+        await asleep(0.5)
+        return "woke"
+
+    @workflow(name="gated")
+    async def body():
+        tasks = [asyncio.create_task(hang()), asyncio.create_task(nap())]
+        [done], _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        return done.result()
+
+    run = body.enqueue()
+    worker.start()
+    assert steps.has_begun.wait(30)
+    close_gate()
+    assert run.result(timeout=30) == "woke"
 
 
 def test_a_step_sees_a_cancel_while_another_call_waits_at_the_gate(worker, close_gate, steps):

@@ -21,7 +21,6 @@ from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext, required
-from django_durable.workflows.runtime.gate import pass_gate
 
 POLL_BACKOFF = Backoff(0.005, 0.5)
 TIMED_OUT = object()
@@ -47,7 +46,7 @@ def wait_for(
             for hook in before_polls:
                 hook()
         left = math.inf if until is None else _count_seconds_left(context, until)
-        suspends = context is not None and left > settings().suspend_after
+        suspends = context is not None and left > _get_longest_pause(context)
         wake_at = datetime.fromtimestamp(until, UTC) if suspends and until is not None else None
         # If the caller knows what the run is waiting for, the poll itself can suspend the run.
         suspension = expected._replace(until=wake_at) if suspends and expected is not None else None
@@ -60,10 +59,15 @@ def wait_for(
             yield Pause(min(found.seconds, left))
         elif suspends:
             yield found._replace(until=wake_at)
-        elif context is not None and context.get_gate_wait():
-            yield from pass_gate(context)  # A loop of short waits may never reach a step.
         else:
             yield Pause(left if poll is None else min(POLL_BACKOFF.delay(attempt), left))
+
+
+def _get_longest_pause(context: WorkflowContext) -> float:
+    """Return how many seconds the run may wait without being suspended."""
+    # A loop of short waits may never reach a step, so it has to stop here. The tasks of a sync body can't.
+    must_stop = context.get_gate_wait() and not context.sync_body_tasks.count_calling()
+    return 0.0 if must_stop else settings().suspend_after
 
 
 def sleep_until(context: WorkflowContext, until: float, purpose: str = "") -> Operation:

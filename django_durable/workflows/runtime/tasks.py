@@ -235,10 +235,29 @@ async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
     branches = context.branches
     branches.waits.append(wait)
     try:
-        suspend_soon(context, ITERATIONS_AFTER_WAIT)
-        await _linger(branches)
+        if wait.is_at_gate:
+            await _linger_at_gate(context, wait)
+        else:
+            suspend_soon(context, ITERATIONS_AFTER_WAIT)
+            await _linger(branches)
     finally:
         branches.waits.remove(wait)
+
+
+async def _linger_at_gate(context: WorkflowContext, wait: Wait) -> None:
+    """Wait until the gate opens, or raise Suspended."""
+    while True:
+        suspend_soon(context, ITERATIONS_AFTER_WAIT)
+        try:
+            await _linger(context.branches)
+        except asyncio.CancelledError:
+            if context.is_ending:
+                raise
+            # A timeout around the step may have expired only because of this wait, and must not change the
+            # run's course. So the gate stays closed, and the replay decides whether the step is cancelled.
+            context.get_gate_wait = lambda: wait.purpose
+        if context.is_ending or not context.get_gate_wait():
+            return
 
 
 def suspend_soon(context: WorkflowContext, iterations: int = ITERATIONS_TO_REACT) -> None:
@@ -263,7 +282,7 @@ def _suspend_unless_on_thread(context: WorkflowContext) -> None:
         return
     if context.history:
         context.fit.check_branches()
-    if not any(wait.is_at_gate for wait in branches.waits):  # Such a run wakes without its timers.
+    if not context.get_gate_wait():  # Otherwise the workflow isn't to blame for the suspension.
         guards.warn_about_lost_timers(context)
     guards.warn_about_unawaited_calls(context, has_ended=False)
     branches.left_for = branches.joined()

@@ -57,6 +57,7 @@ from django_durable.workflows.runtime.context import (
 from django_durable.workflows.runtime.driver import adrive, perform, record_loss
 from django_durable.workflows.runtime.gate import pass_gate
 from django_durable.workflows.runtime.guards import warn_about_arguments
+from django_durable.workflows.runtime.tasks import suspend_or_linger
 from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, StepCall, ValueOrError
 from django_durable.workflows.steps.limits import check_run, wait_in_body
@@ -142,7 +143,9 @@ class RecordedStepCall(StepCall):
         """Run and record an async step on the event loop, using a thread only for work that may block."""
         context = self.context
         if context.get_gate_wait():
-            return await adrive(context, self.execute(), on_cancel)
+            context.deliveries.let_others_pass()
+            for wait in pass_gate(context):
+                await suspend_or_linger(context, wait)
         self.restart_clock()
         value, error = await self.attempt_async()
         # Only a worker's writer takes a checkpoint without blocking.
