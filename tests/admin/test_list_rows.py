@@ -8,6 +8,7 @@ import pytest
 from django.db.models import F
 
 from django_durable import Status, recv, send, workflow
+from django_durable.admin.runs import sidebar
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.testing import drain
 from tests.admin.runs import run_in
@@ -52,7 +53,8 @@ def test_the_displayed_wait_time_includes_only_time_spent_in_the_queue(admin_cli
     assert "waited" not in rows["patient"].time
 
 
-def test_the_workflow_filter_lists_project_workflows_first(admin_client):
+def test_the_workflow_filter_lists_project_workflows_first(admin_client, monkeypatch):
+    monkeypatch.setattr(sidebar, "MAX_CHOICES", 1000)  # The test modules declare more than a hundred.
     workflow(name="zebra")(lambda: None)
     html = admin_client.get(LIST).text
     assert html.index("name=zebra") < html.index("name=django_durable.undo")

@@ -11,8 +11,8 @@ from tests.testapp.matrix_workflows import ASYNC_MOMENTS, MOMENTS, everything, e
 from tests.testapp.models import Ledger, Probe
 
 WORKERS = 3
-ASYNC_RESULT = [None, ["trace", 1, None, None], [None, None], 2, [[4, 6], True], ["to myself", None], None]
-TO_THE_OWN_MAIL = [None, "trace", 1, None, None, None, None, None, 2, 2, [4, 6], True, "to myself", None, 1]
+ASYNC_RESULT = [None, ["trace", 1, None, None], [None, None], 2, [[4, 6], True], ["to myself", None], True]
+TO_THE_OWN_MAIL = [None, "trace", 1, None, None, True, None, None, 2, 2, [4, 6], True, "to myself", None, 1]
 RESULT = [*TO_THE_OWN_MAIL, ["helper"], 1, None, "SUCCESS", 4, True, 2, [8, 10]]
 
 

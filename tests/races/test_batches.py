@@ -271,7 +271,7 @@ def test_a_parent_suspends_at_once_if_no_slot_is_free_for_its_child(bench, long_
 
 def test_a_run_that_waits_for_a_quick_reply_receives_it_without_suspending(bench, long_patience):
     server = bench.claim(lambda: send("w", recv() + 1), "server")
-    bench.start(lambda: send("server", 1) or recv())
+    bench.start(lambda: send("server", 1) and recv())
     bench.writer.tick()
     wait_until(lambda: bench.writer.backlog)
     bench.writer.tick()
@@ -282,7 +282,7 @@ def test_a_run_that_waits_for_a_quick_reply_receives_it_without_suspending(bench
 
 def test_recv_after_send_suspends_the_run_if_no_reply_has_come_and_resumes_when_one_does(bench):
     running("server")
-    bench.start(lambda: send("server", 1) or recv())
+    bench.start(lambda: send("server", 1) and recv())
     bench.write_until_ended("w")
     assert status() == Status.WAITING
     send("w", 2)

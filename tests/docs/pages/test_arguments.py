@@ -11,6 +11,7 @@ from django_durable import workflow
 from django_durable.exceptions import NotSerializable, ReferenceLost
 from django_durable.payloads import supported_types
 from django_durable.testing import drain
+from tests.testapp.models import Account, Owner
 
 
 @pytest.fixture
@@ -57,3 +58,19 @@ def test_an_argument_of_a_registered_custom_type_is_restored(page):
     run = double.enqueue(Fraction(1, 3))
     drain()
     assert run.result() == Fraction(2, 3)
+
+
+def test_a_retried_step_credits_its_amount_once(page):
+    errors = [ConnectionError()]
+    save = Account.save
+
+    def save_and_fail_once(account):
+        save(account)
+        if errors:
+            raise errors.pop()
+
+    account = Account.objects.create(owner=Owner.objects.create())
+    workflow(name="top_up")(lambda account: page.credit(account, 5)).enqueue(account)
+    with patch.object(Account, "save", save_and_fail_once):
+        drain()
+    assert (errors, Account.objects.get().balance) == ([], 5)
