@@ -171,6 +171,8 @@ def _copy_field(instance: Model, value: Any) -> Any:
         file = object.__new__(type(value))
         vars(file).update(vars(value))
         return file
+    if hasattr(value, "resolve_expression"):  # Expressions such as Now() are immutable, and slow to copy.
+        return value
     try:
         if type(value) in (dict, list):
             return marshal.loads(marshal.dumps(value))  # For JSON, this is much faster than deepcopy().
