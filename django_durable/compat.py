@@ -8,7 +8,6 @@ builds, such as `SimpleLazyObject` and `TaskResult`, and the private names of op
 from __future__ import annotations
 
 import asyncio
-import gc
 import logging
 import os
 import subprocess
@@ -17,14 +16,14 @@ import threading
 from collections.abc import Callable, Coroutine, Iterable, Iterator
 from concurrent.futures import Executor
 from contextlib import AbstractContextManager, contextmanager
-from contextvars import Context, Token
+from contextvars import Context, Token, copy_context
 from itertools import dropwhile, islice, pairwise
 from pathlib import Path
 from traceback import walk_tb
-from types import CellType, FrameType, MethodType
+from types import FrameType
 from typing import Any, NamedTuple
 
-from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
+from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext, _restore_context
 from django.db import connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.models.deletion import Collector
@@ -142,18 +141,9 @@ def get_awaited_future(task: asyncio.Task[Any]) -> object:
     return getattr(task, "_fut_waiter", None)
 
 
-def holds_timer(coroutine: Any, now: float) -> bool:
-    """Return whether a suspended coroutine holds an asyncio timer that will fire after `now`.
-
-    The timer can be in a local variable, or belong to an open `asyncio.timeout()` block.
-    """
-    variables = gc.get_referents(coroutine)  # These include the __aexit__ methods of open blocks.
-    for held in variables + gc.get_referents(*(each for each in variables if type(each) is CellType)):
-        owner = held.__self__ if type(held) is MethodType else held
-        timer = owner._timeout_handler if type(owner) is asyncio.Timeout else owner  # type: ignore[attr-defined]
-        if type(timer) is asyncio.TimerHandle and not timer.cancelled() and timer.when() > now:
-            return True
-    return False
+def ends_sleep(callback: Callable[[], object]) -> bool:
+    """Return whether a timer's callback, wrapped in a `partial`, ends an `asyncio.sleep()`."""
+    return getattr(getattr(callback, "func", None), "__name__", "") == "_set_result_unless_cancelled"
 
 
 def is_called_by_as_completed() -> bool:
@@ -217,11 +207,26 @@ def awaiting_on(loop: asyncio.AbstractEventLoop) -> Iterator[None]:
     `loop` must be running on another thread.
     """
     state = SyncToAsync.threadlocal
+    before = get_waiting_loop()
     state.main_event_loop, state.main_event_loop_pid = loop, os.getpid()
     try:
         yield
     finally:
-        state.main_event_loop = None
+        state.main_event_loop = before
+
+
+def get_waiting_loop() -> asyncio.AbstractEventLoop | None:
+    """Return the event loop whose `sync_to_async` call this thread is executing, if there is one."""
+    state = SyncToAsync.threadlocal
+    loop: asyncio.AbstractEventLoop | None = getattr(state, "main_event_loop", None)
+    return (
+        loop if loop is not None and loop.is_running() and state.main_event_loop_pid == os.getpid() else None
+    )
+
+
+def adopt_locals() -> None:
+    """Make the values of asgiref's `Local` objects visible, in a context that came from another thread."""
+    _restore_context(copy_context())
 
 
 def is_temporary_loop(loop: asyncio.AbstractEventLoop) -> bool:

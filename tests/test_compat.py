@@ -11,6 +11,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from contextvars import ContextVar
+from functools import partial
 from io import StringIO
 
 import pytest
@@ -104,23 +105,34 @@ def test_a_call_to_asyncio_wait_for_is_detected_on_every_python_version():
     assert asyncio.run(main()) == (([], [True, False]) if sys.version_info < (3, 12) else (["work"], [False]))
 
 
-def test_pending_sleeps_and_timeouts_are_found_in_the_await_chain_of_an_asyncio_task():
-    async def limited(event):
-        async with asyncio.timeout(60):
-            await event.wait()
+def test_the_await_chain_of_an_asyncio_task_ends_at_the_future_that_it_waits_for():
+    async def waiting(event):
+        await event.wait()
 
     async def main():
-        now = asyncio.get_running_loop().time()
-        tasks = [asyncio.create_task(work) for work in (limited(asyncio.Event()), asyncio.sleep(60))]
+        task = asyncio.create_task(waiting(asyncio.Event()))
         await asyncio.sleep(0)
-        assert all(asyncio.isfuture(compat.get_awaited_future(task)) for task in tasks)
-        return [
-            (frame.f_code.co_name, compat.holds_timer(coroutine, now))
-            for task in tasks
-            for coroutine, frame in compat.walk_awaits(task)
-        ]
+        assert asyncio.isfuture(compat.get_awaited_future(task))
+        return [frame.f_code.co_name for _, frame in compat.walk_awaits(task)]
 
-    assert asyncio.run(main()) == [("limited", True), ("wait", False), ("sleep", True)]
+    assert asyncio.run(main()) == ["waiting", "wait"]
+
+
+def test_the_timer_of_a_sleep_is_told_apart_from_that_of_a_timeout():
+    found = []
+
+    class Loop(asyncio.SelectorEventLoop):
+        def call_at(self, when, callback, *args, **options):
+            found.append(compat.ends_sleep(partial(callback, *args)))
+            return super().call_at(when, callback, *args, **options)
+
+    async def main():
+        async with asyncio.timeout(60):
+            await asyncio.sleep(0.001)
+        return found.copy()
+
+    with asyncio.Runner(loop_factory=Loop) as runner:
+        assert runner.run(main()) == [False, True]
 
 
 def test_the_call_stack_of_a_query_omits_the_frames_of_execute_wrappers(other):

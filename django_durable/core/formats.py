@@ -8,8 +8,11 @@ from __future__ import annotations
 
 import logging
 
+from django_durable.core.header_keys import FORMAT_HEADER
+
 RELEASES = {1: "0.1.0", 2: "0.2.0", 3: "0.3.0", 4: "0.4.0", 5: "0.5.0", 6: "0.6.0", 7: "0.7.0"}
 OLDEST_COMPATIBLE = 2  # Older workers misread ordinary records, so they cannot run alongside this release.
+ASYNCIO_HEADERS = {FORMAT_HEADER: 7}  # Older workers would misread the records of timers and callbacks.
 INCOMPATIBLE = (
     "Worker %r runs django_durable %s, which misreads what later releases record, so it may repeat atomic "
     "steps or fail runs. Stop it before you start workers of a later release."

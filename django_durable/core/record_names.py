@@ -35,6 +35,7 @@ TIMERS = (RECV_TIMER, GET_EVENT_TIMER, RESULT_TIMER, WAIT_FIRST_TIMER)
 
 RETRIES = "durable.retries"  # the failed attempts of a step, under its negated number
 GIVEN_UP = "durable.given_up"  # a call that an async workflow function has cancelled
+ASYNCIO_TIMER = "durable.asyncio_timer"  # a timer of an async workflow function, under a negative number
 
 # Prefixes
 PATCH = "durable.patch:"  # followed by the name of the patch

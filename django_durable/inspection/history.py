@@ -25,6 +25,7 @@ from django.utils.translation import gettext_lazy
 from django_durable.conf import settings
 from django_durable.core.header_keys import RESTARTED_AT_HEADER
 from django_durable.core.record_names import (
+    ASYNCIO_TIMER,
     CLOSE_STREAM,
     CURSOR,
     ENQUEUE_MANY,
@@ -198,7 +199,7 @@ class History:
         first = 1 if self.has_start else before[-1].step
         last = LAST_STEP if self.has_end else after[-1].step
         # The failed attempts of step N are stored under the step number -N.
-        retries = self._read(Q(step__range=(-last, -first)), "step")
+        retries = self._read(Q(step__range=(-last, -first)) & ~Q(name=ASYNCIO_TIMER), "step")
         self.records = sorted([*before, *after, *retries], key=lambda record: abs(record.step))
         self.calls: list[RunCall] = []
         self._periods: list[Period] = []

@@ -29,7 +29,7 @@ def shift(by: timedelta | float) -> None:
     claimed run stays claimed.
     """
     length = check_duration("by", by)
-    for statement in ("update_run_times", "update_step_times", "update_start_times"):
+    for statement in ("update_run_times", "update_step_times", "update_message_times", "update_start_times"):
         for using in routing.visible():
             statements.change(statement, {"by": length, "timers": TIMED_RECORDS}, using)
     call_hooks("shift()", None)

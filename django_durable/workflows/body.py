@@ -12,10 +12,9 @@ import time
 import traceback
 from collections.abc import Awaitable, Callable
 from contextlib import nullcontext
+from contextvars import copy_context
 from functools import partial
 from typing import Any
-
-from asgiref.sync import async_to_sync
 
 from django_durable import compat
 from django_durable.database.schemas import check_schema, required_schema
@@ -29,7 +28,8 @@ from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.instances.tracking import tracking_instances
 from django_durable.workflows.lost_rows import mark_lost_rows
 from django_durable.workflows.runtime import hosting, threads
-from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
+from django_durable.workflows.runtime.context import WorkflowContext, function_here, running_workflow
+from django_durable.workflows.runtime.event_loop import call_on_new_loop
 from django_durable.workflows.runtime.guards import sync_bodies, warn_about_unawaited_calls, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
 
@@ -54,8 +54,8 @@ class Body:
     def call(self) -> Any:
         """Call the workflow function on this thread and return its result."""
         if self.declaration.is_async:
-            watch_connections()  # async_to_sync() runs the workflow's queries on this thread.
-            return async_to_sync(self.acall)()
+            watch_connections()  # The workflow's queries run on this thread.
+            return call_on_new_loop(self.acall)
         context = self.context
         run = self.context.run
         thread_id = threading.get_ident()
@@ -89,7 +89,7 @@ class Body:
             may_query = not is_plain or required_schema.get() is not None
             args, kwargs = await threads.in_thread(self._decode) if may_query else self._decode()
             context.threads.add(threading.get_ident())
-            threads.track_temporary_loop()
+            context.call_variables = copy_context()
             try:
                 with tasks_as_branches(context):
                     body = self._await_body(args, kwargs)
@@ -102,7 +102,10 @@ class Body:
                 raise
             finally:
                 context.is_over = True
+                context.deliveries.timers.close()
                 await self._cancel_branches()
+                await threads.wait_uncancellable(context.background)
+                context.call_variables = None
                 if context.thread_calls:
                     await threads.wait_for_threads(context)
 
@@ -200,6 +203,7 @@ class Body:
         If it raises, close its async generators at once, so that their cleanup code executes as part of the
         run.
         """
+        token = function_here.set(self.context)
         try:
             return await self.declaration.function(*args, **kwargs)
         except BaseException as error:
@@ -211,6 +215,8 @@ class Body:
             if closing:
                 await asyncio.wait(closing)
             raise
+        finally:
+            function_here.reset(token)
 
 
 def _unwrap_control_flow(error: BaseException) -> BaseException:

@@ -26,7 +26,7 @@ from django_durable.payloads import serializer
 from django_durable.payloads.imports import find_stored
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.registry import Call, StepDeclaration, WorkflowDeclaration
-from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint, remove_callbacks_mark
 from django_durable.runs.fingerprints import dump_call, iter_fingerprints, iter_with_rehashed
 from django_durable.runs.headers import build_follow_up, build_handler_headers, build_serializer_headers
 from django_durable.runs.writes import Change
@@ -126,7 +126,8 @@ def check_not_copied(context: WorkflowContext, recorded: StoredCheckpoint) -> No
     The other run may undo the step, so this one can't rely on its effect. Such copies come from importing a
     run, or from `fork()` in older releases.
     """
-    if recorded.fingerprints not in (None, build_owner_mark(context)) and not context.is_dry_run:
+    owner = remove_callbacks_mark(recorded.fingerprints)
+    if owner not in (None, build_owner_mark(context)) and not context.is_dry_run:
         context.broken_by = Fail(COPIED.format(step=recorded.step, name=recorded.name))
         raise context.broken_by
 

@@ -7,6 +7,7 @@ for example, so that another worker or a later deploy can continue it.
 from __future__ import annotations
 
 import logging
+import math
 import threading
 import time
 from collections import defaultdict
@@ -23,7 +24,9 @@ from django_durable.core.run import (
     NoLongerOwned,
     Outcome,
     Run,
+    Wait,
     Waiting,
+    from_microseconds,
 )
 from django_durable.core.validators import check_duration
 from django_durable.database.locks import retry_while_locked
@@ -37,6 +40,7 @@ from django_durable.runs.commands import reset_failed_steps
 from django_durable.runs.writes import Change, ChildrenRejected, Deferral, Ending, Evidence
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.enqueues import mark_suspended
+from django_durable.workflows.calls.sleep import database_time
 from django_durable.workflows.calls.versioning import restart
 from django_durable.workflows.faults import (
     Fault,
@@ -139,7 +143,7 @@ def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_i
 
 def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outcome | None:
     """Return the `Waiting` outcome that suspends the run, or None if what it waits for has happened."""
-    wait = suspended.wait
+    wait = _add_timers(context, suspended.wait) if context.is_async else suspended.wait
     if has_long_history(context):  # The run has replayed it, and will have to do so again.
         warn_about_long_replay(context)
     mark_suspended(context)
@@ -154,10 +158,21 @@ def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outco
     return Waiting(wait, is_written=True)
 
 
+def _add_timers(context: WorkflowContext, wait: Wait) -> Wait:
+    """Record the deadlines of the pending asyncio timers, and return a wait that ends at the first one."""
+    deadlines = context.branches.deadlines
+    if not deadlines:
+        return wait
+    first, change = context.deliveries.timers.record_pending(deadlines, database_time(context))
+    if change is not None:
+        context.commit(change)
+    return Wait.joined([wait, Wait(until=from_microseconds(math.ceil(first * 1_000_000)))])
+
+
 def _handle_error(error: BaseException, body: Body) -> Outcome:
     """Return the outcome for an error. Before a retry, drop the failed steps from the history."""
     context = body.context
-    origin = context.get_failure_origin(error)
+    origin = context.add_timers_to_retry(error, context.get_failure_origin(error))
     try:
         outcome = _classify(error, body, origin)
     except BaseException as fault:  # Inspecting the user's exception raised another one.

@@ -18,8 +18,6 @@ from functools import partial
 from typing import Any
 from weakref import WeakValueDictionary
 
-from asgiref.sync import async_to_sync
-
 from django_durable.conf import settings
 from django_durable.core.run import (
     ANOTHER_WORKER,
@@ -55,6 +53,7 @@ from django_durable.workflows.follow_ups import bring_up_to_date, is_outdated
 from django_durable.workflows.outcome import Deferrals, conclude
 from django_durable.workflows.replay.history import HistoryCache, read_topics
 from django_durable.workflows.runtime.context import AwaitOnLoop, WorkflowContext
+from django_durable.workflows.runtime.event_loop import call_on_new_loop
 from django_durable.workflows.runtime.guards import watch_connections
 from django_durable.workflows.runtime.threads import in_thread
 from django_durable.workflows.steps.call import call_step
@@ -260,8 +259,8 @@ class Runner:
         declaration = workflows.get(execution.run.name)
         forget_losses(self.using)
         if declaration.is_async:
-            watch_connections()  # async_to_sync() runs the workflow's queries on this thread.
-            return async_to_sync(self._acall)(execution)
+            watch_connections()  # The workflow's queries run on this thread.
+            return call_on_new_loop(partial(self._acall, execution))
         history = self._read_history(execution.run) if execution.history is None else execution.history
         context = None
         open_blocks = 0 if self.in_worker else depth(self.using)
@@ -345,6 +344,7 @@ class Runner:
             context.lost_connections = previous.lost_connections
             is_rejected = isinstance(previous.broken_by, ChildrenRejected)
             context.batches_children = previous.batches_children and not is_rejected
+        context.claimed_at = execution.started_at or context.began
         context.due = execution.due
         context.stopping = self.stopping
         context.in_worker = self.in_worker

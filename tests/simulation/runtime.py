@@ -29,6 +29,8 @@ from typing import Any
 from django.db.backends.signals import connection_created
 
 import django_durable
+from django_durable.workflows.runtime.event_loop import WorkflowLoop
+from django_durable.workflows.runtime.tasks import CountingTaskFactory
 from tests.simulation.scheduler import Scheduler
 
 NOT_ENGINE = {"admin", "agents", "management", "migrations", "tasks", "templatetags", "testing"}
@@ -135,12 +137,16 @@ def wait_for_futures(futures, timeout: float | None = None) -> Any:
     return concurrent.futures.wait(futures, 0)
 
 
-class EventLoop(asyncio.BaseEventLoop):
+class EventLoop(WorkflowLoop):
     """An event loop without sockets, which waits in the scheduler."""
 
     def __init__(self) -> None:
-        super().__init__()
+        asyncio.BaseEventLoop.__init__(self)
+        self.set_task_factory(CountingTaskFactory())
         self._selector = SimpleNamespace(select=lambda timeout: wait(lambda: self._ready, timeout))
+
+    def close(self) -> None:
+        asyncio.BaseEventLoop.close(self)
 
     def time(self) -> float:
         return monotonic()
@@ -177,7 +183,7 @@ _STAND_INS = [
     (queue.SimpleQueue, SimpleQueue),
     (concurrent.futures.Future, Future),
     (concurrent.futures.wait, wait_for_futures),
-    (asyncio, _altered(asyncio, Runner=partial(asyncio.Runner, loop_factory=EventLoop))),
+    (WorkflowLoop, EventLoop),
     (uuid.uuid4, lambda: uuid.UUID(int=random.getrandbits(128))),
     (os, _altered(os, urandom=random.randbytes, getpid=lambda: 1)),
     (gc, _altered(gc, freeze=lambda: None)),

@@ -1,4 +1,4 @@
--- Record that a body cancelled a call, replacing any result that the call has recorded meanwhile.
+-- Record that a body cancelled a call, replacing what it has recorded meanwhile if it is a wait. A step's record stands.
 -- A child that the call started is kept. A message that it received can be received again.
 -- The time is replaced too, so that a replay first delivers the result that led to the cancellation.
 --   indexes    durable_step_output_pkey, durable_message_step
@@ -14,6 +14,7 @@ WITH {{own_run}}, recorded AS (
     ON CONFLICT (workflow_id, step) DO UPDATE
         SET name = excluded.name, output = excluded.output, error = excluded.error, serialization = 'json',
             completed_at = excluded.completed_at
+        WHERE %(is_wait)s::bool
 ), returned AS (
     UPDATE durable_message AS m
     SET consumed_step = NULL

@@ -28,7 +28,7 @@ WITH asked AS MATERIALIZED (
     DELETE FROM durable_step_output AS s
     USING given
     WHERE s.workflow_id = ANY(ARRAY[given.id]) AND (
-        abs(s.step) >= given.step AND NOT EXISTS (
+        {{position_in_history}} >= given.step AND NOT EXISTS (
             SELECT FROM older WHERE older.id = given.id AND abs(s.step) BETWEEN older.first AND older.last
         )
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = abs(s.step))

@@ -9,7 +9,7 @@ SET started_at = s.started_at - make_interval(secs => extract(epoch FROM %(by)s:
     output = CASE
         WHEN s.name = ANY(%(timers)s::text[])
             THEN (s.output::numeric - extract(epoch FROM %(by)s::interval))::text
-        WHEN s.name = 'durable.retries' AND s.step < 0
+        WHEN s.name IN ('durable.retries', 'durable.asyncio_timer') AND s.step < 0
             THEN jsonb_set(
                 s.output::jsonb, '{until}',
                 to_jsonb((s.output::jsonb ->> 'until')::numeric - extract(epoch FROM %(by)s::interval))

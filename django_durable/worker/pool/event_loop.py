@@ -19,8 +19,8 @@ from django_durable.runs.headers import default_context
 from django_durable.worker.pool.threads import SerialExecutor, ThreadPool
 from django_durable.workflows.replay.branches import CHECK_INTERVAL, cancelled_when
 from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.runtime.event_loop import WorkflowLoop
 from django_durable.workflows.runtime.hosting import ClosingThreads
-from django_durable.workflows.runtime.tasks import CountingTaskFactory
 
 DATABASE_THREADS = 8
 GRACE = 1.0  # seconds for the `finally` blocks of workflow functions that a shutdown stops
@@ -35,11 +35,10 @@ class EventLoop:
     def __init__(self, using: str) -> None:
         self.using = using
         self._threads = ThreadPool("database", DATABASE_THREADS, SerialExecutor.run_next, daemon=True)
-        self._loop: Future[asyncio.AbstractEventLoop] = Future()
+        self._loop: Future[WorkflowLoop] = Future()
         self._thread: threading.Thread | None = None
         self._tasks: set[asyncio.Task[None]] = set()
         self._defaults = default_context(using)
-        self._is_closed = False
         self._lock = threading.Lock()
 
     @property
@@ -107,8 +106,7 @@ class EventLoop:
             if left:
                 give_up()
                 await asyncio.wait(left)
-        self._is_closed = True
-        asyncio.get_running_loop().stop()
+        self._loop.result().end()
 
     def _get_loop(self) -> asyncio.AbstractEventLoop:
         with self._lock:
@@ -119,13 +117,7 @@ class EventLoop:
         return self._loop.result()
 
     def _run(self) -> None:
-        with asyncio.Runner() as runner:
-            loop = runner.get_loop()
-            loop.set_task_factory(CountingTaskFactory())
-            loop.set_default_executor(ClosingThreads(self.using))
-            self._loop.set_result(loop)
-            while not self._is_closed:  # A run may stop the loop too.
-                # asyncio stops the loop when a task raises one of these exceptions. The code that awaits the
-                # task receives the exception too, so the loop can continue.
-                with suppress(SystemExit, KeyboardInterrupt):
-                    loop.run_forever()
+        loop = WorkflowLoop()
+        loop.set_default_executor(ClosingThreads(self.using))
+        self._loop.set_result(loop)
+        loop.serve()

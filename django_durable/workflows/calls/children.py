@@ -36,6 +36,7 @@ from django_durable.workflows.calls.enqueues import (
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.calls.results import await_result
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised, at_once, converted
+from django_durable.workflows.replay.wake_order import Awaited
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -160,6 +161,7 @@ def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     started = context.numbering.last
     ended = context.take_number(waits=False)
     context.awaited.result_steps[started] = ended
+    context.noted_wait = Awaited()  # If the child has been started, its id is in the history.
     wait = _wait_for(context, start, ended)
     if not replays_without_blocking(context, call):
         return wait

@@ -114,6 +114,7 @@ def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
     The operation returns the run's id, or a list of ids for `enqueue_many`.
     """
     number, recorded = context.begin_call(enqueue.step_name, title=enqueue.step_name, waits=False)
+    context.enqueues += 1
     if recorded is None:
         context.awaited.has_new_starts = True
     else:

@@ -29,6 +29,7 @@ from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import DurableCall, OnLoop, Operation, Raised, at_once, replayed
+from django_durable.workflows.replay.wake_order import Awaited
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -36,6 +37,7 @@ from django_durable.workflows.runtime.context import (
     required,
 )
 from django_durable.workflows.runtime.driver import is_on_loop, record_loss
+from django_durable.workflows.runtime.threads import in_thread
 
 PROGRESS = "progress"  # the key of the event
 TIMED_OUT_IN_TRANSACTION = (
@@ -108,6 +110,7 @@ def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> D
     context.check_no_transaction("get_event()")
     number = context.take_number()
     timer_number = context.take_number()
+    context.noted_wait = Awaited(events=((run.id, key),), runs=(run.id,) if seconds is None else ())
     waiting = _get(context, (number, timer_number), run.id, key, seconds)
     return context.on_loop_if_recorded(waiting, number)
 
@@ -186,8 +189,11 @@ def progress(done: float | str) -> DurableCall:
     Do nothing outside a run or in a dry run.
     """
     context = current_workflow()
-    if context is not None and context.is_async and can_report_on_loop(done):
-        return OnLoop(report_on_loop, done)
+    if context is not None and context.is_async:
+        if can_report_on_loop(done):
+            return OnLoop(report_on_loop, done)
+        if context.numbering.is_concurrent or context.deliveries.timers.pending:
+            return OnLoop(_report_in_background, context, done)
     return at_once(lambda: _report(done))
 
 
@@ -199,9 +205,16 @@ def can_report_on_loop(done: float | str) -> bool:
     return serializer.is_plain(done, context.run.serialization)
 
 
-async def report_on_loop(done: float | str, on_cancel: object = None) -> None:
+async def report_on_loop(done: float | str, cancellation: object = None) -> None:
     _report(done)
     await asyncio.sleep(0)  # This may be the only await in a long loop.
+
+
+async def _report_in_background(context: WorkflowContext, done: float | str, cancellation: object) -> None:
+    """Report on a thread without waiting for it. Other results could overtake such a wait in a replay."""
+    if not context.is_over:
+        context.start_background(in_thread(partial(_report, done)))
+    await asyncio.sleep(0)
 
 
 def _report(done: float | str) -> None:

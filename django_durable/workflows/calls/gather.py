@@ -28,7 +28,16 @@ from django_durable.workflows.calls.handle import AnyRun, Handle, get_addresses
 from django_durable.workflows.calls.patience import Patience, get_poll_interval
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
-from django_durable.workflows.replay.records import Operation, Pause, Raised, converted, replayed
+from django_durable.workflows.replay.records import (
+    NonBlocking,
+    Operation,
+    Pause,
+    Raised,
+    at_once,
+    converted,
+    replayed,
+)
+from django_durable.workflows.replay.wake_order import Awaited
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -47,7 +56,7 @@ NEVER_RECEIVED = (
 )
 
 
-def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation:
+def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation | NonBlocking:
     """Wait for the results of all runs. Inside a workflow function, each result gets its own checkpoint."""
     context = current_workflow()
     ids = _ids("gather()", runs)
@@ -56,7 +65,9 @@ def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation:
         return _gather_outside(get_addresses(runs), return_exceptions)
     context.check_no_transaction("gather()")
     numbers = [context.take_number() for _ in ids]
-    return _gather(context, numbers, ids, return_exceptions)
+    context.noted_wait = Awaited(runs=ids, needs_all=True)
+    gathering = _gather(context, numbers, ids, return_exceptions)
+    return gathering if ids else NonBlocking(at_once([]))
 
 
 def _ids(call: str, runs: Sequence[Any]) -> list[str]:
@@ -153,6 +164,7 @@ def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta
     if seconds is not None:
         timer_number = context.take_number(waits=known is None)
         timer = (timer_number, seconds)
+    context.noted_wait = Awaited(mailboxes=topics, runs=ids)
     waiting = _wait_first(context, number, ids, topics, timer, known)
     return converted(
         waiting, lambda first: Handle(first) if isinstance(first, str) else first and first["topic"]

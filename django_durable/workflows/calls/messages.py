@@ -27,6 +27,7 @@ from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_topics
 from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation
+from django_durable.workflows.replay.wake_order import Awaited
 from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, required
 
 TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one read of the topics
@@ -132,6 +133,7 @@ def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | No
     context.check_no_transaction("recv()")
     number = context.take_number()
     timer_number = context.take_number()
+    context.noted_wait = Awaited(mailboxes=(topic or "",))
     receiving = _recv(context, (number, timer_number), topic or "", seconds)
     recorded = context.history.get(number)
     is_empty = seconds is None and context.mailbox.is_empty(topic or "")

@@ -50,6 +50,7 @@ from django_durable.workflows.replay.records import (
     decoded,
     replayed,
 )
+from django_durable.workflows.replay.wake_order import Awaited
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, required
 
 SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
@@ -231,6 +232,7 @@ def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
     waits = workflow_id not in context.awaited.ended  # Otherwise the call's only effect is its checkpoint.
     number = context.take_number(waits=waits)
     timer_number = 0 if seconds is None else context.take_number(waits=waits)
+    context.noted_wait = Awaited(runs=(workflow_id,))
     waiting = await_result(context, number, workflow_id, timer_number=timer_number, seconds=seconds)
     if context.is_async and number not in context.history:
         return NonBlocking(waiting)

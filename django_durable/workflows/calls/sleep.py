@@ -20,6 +20,7 @@ from django_durable.database.retry import retry_on_outage
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation, Pause
+from django_durable.workflows.replay.wake_order import Awaited
 from django_durable.workflows.runtime.context import WorkflowContext, required
 
 POLL_BACKOFF = Backoff(0.005, 0.5)
@@ -119,6 +120,7 @@ def sleep(delay: timedelta | float) -> DurableCall:
     seconds = to_seconds("the delay of sleep()", delay)
     context.check_no_transaction("sleep()")
     number = context.take_number()
+    context.noted_wait = Awaited()
     sleeping = _sleep(context, number, seconds)
     return NonBlocking(sleeping) if _only_replays(context, number) else sleeping
 

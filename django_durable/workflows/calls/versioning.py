@@ -13,11 +13,11 @@ from django_durable.registry import workflows
 from django_durable.runs.headers import build_restart_headers
 from django_durable.runs.writes import Change, Evidence
 from django_durable.workflows.calls.base import record_result
-from django_durable.workflows.replay.records import Operation, at_once
+from django_durable.workflows.replay.records import DurableCall, NonBlocking, at_once
 from django_durable.workflows.runtime.context import WorkflowContext, required
 
 
-def patch(name: str) -> Operation:
+def patch(name: str) -> DurableCall:
     """Return True if the run should use the new code, or False if it passed this point under the old code.
 
     True is recorded as a step, so that every replay gets the same answer. False uses no step number.
@@ -25,19 +25,19 @@ def patch(name: str) -> Operation:
     context, marker = _marker(name, "patch()")
     recorded = context.history.get(context.numbering.next)
     if recorded is not None and recorded.name != marker:
-        return at_once(False)
+        return _answer(False)
     if recorded is None and context.numbering.next <= context.numbering.highest_recorded:
         # The old code began a call here, and recorded its timer or its failed attempts.
-        return at_once(False)
+        return _answer(False)
     if recorded is None and context.numbering.has_task_ahead:
-        return at_once(False)
+        return _answer(False)
     number = context.take_number()
     if recorded is not None:
-        return at_once(True)
+        return _answer(True)
     return at_once(lambda: record_result(context, number, marker, True))
 
 
-def deprecate_patch(name: str) -> Operation:
+def deprecate_patch(name: str) -> DurableCall:
     """Skip the checkpoint that patch(name) recorded here, if the run has one.
 
     Replace patch() with this call once no run needs the code from before the patch.
@@ -46,7 +46,11 @@ def deprecate_patch(name: str) -> Operation:
     recorded = context.history.get(context.numbering.next)
     if recorded is not None and recorded.name == marker:
         context.take_number()
-    return at_once(True)
+    return _answer(True)
+
+
+def _answer(value: bool) -> DurableCall:
+    return NonBlocking(at_once(value))  # On a thread, the results of other asyncio tasks could overtake it.
 
 
 def _marker(name: str, call: str) -> tuple[WorkflowContext, str]:

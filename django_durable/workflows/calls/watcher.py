@@ -14,7 +14,7 @@ from django_durable.core.run import Wait
 from django_durable.exceptions import Suspended
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.workflows.calls.patience import Patience, get_poll_interval
-from django_durable.workflows.replay.branches import LEAVING
+from django_durable.workflows.runtime.cancellations import Cancellation
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.tasks import LINGER, suspend_soon
 from django_durable.workflows.runtime.threads import in_thread_to_completion, wait_uncancellable
@@ -52,16 +52,14 @@ ResultPoll = Callable[[WorkflowContext, Sequence[ResultCall]], Remaining]
 _watchers: dict[WorkflowContext, Watcher] = {}
 
 
-async def watch(
-    context: WorkflowContext, poll: ResultPoll, call: ResultCall, on_cancel: Callable[[], None]
-) -> Any:
+async def watch(context: WorkflowContext, poll: ResultPoll, call: ResultCall, _: Cancellation) -> Any:
     """Wait until the awaited run's result is recorded, and return it.
 
     Raise Suspended if the calling run is suspended first.
     """
     if context not in _watchers:
         _watchers[context] = Watcher(context, poll)
-    return await _watchers[context].wait(call, on_cancel)
+    return await _watchers[context].wait(call)
 
 
 class Watcher:
@@ -79,7 +77,7 @@ class Watcher:
         self._alarm: asyncio.Timeout | None = None
         self._task = asyncio.Task(self._run())  # The loop's task factory would make it a branch.
 
-    async def wait(self, call: ResultCall, on_cancel: Callable[[], None]) -> Any:
+    async def wait(self, call: ResultCall) -> Any:
         released = self._task.get_loop().create_future()
         self._note_change()
         self._callers[call] = released
@@ -88,7 +86,6 @@ class Watcher:
         try:
             await asyncio.shield(released)
         except asyncio.CancelledError:
-            on_cancel()
             was_cancelled = call.value.cancel()
             if was_cancelled:
                 self._note_change()
@@ -122,7 +119,9 @@ class Watcher:
         while True:
             await self._wait_for_other_branches()
             calls = list(self._callers)
-            remaining = await in_thread_to_completion(partial(self._poll, context, calls), lambda: None)
+            cancellation = Cancellation()
+            remaining = await in_thread_to_completion(partial(self._poll, context, calls), cancellation.note)
+            cancellation.check()
             for call in calls:
                 if call.value.done() and call in self._callers:
                     self._release(call)
@@ -142,7 +141,7 @@ class Watcher:
 
     async def _wait_for_other_branches(self) -> None:
         """Wait briefly for other asyncio tasks to call `result()` too, so that one poll serves them all."""
-        await self._context.deliveries.wait_for_earlier(LEAVING)
+        await self._context.deliveries.wait_for_results()
         if self._has_changed and not self._is_body_idle:
             await self._sleep(get_poll_interval(self._context.branches.running))
         self._has_changed = False

@@ -1,7 +1,4 @@
-"""Keeps the asyncio tasks ("branches") of a workflow function in the same order in every replay.
-
-An async workflow receives its results one at a time, in the order in which they were recorded, and reacts to
-each before it gets the next. That holds for its first execution too.
+"""Tracks the asyncio tasks ("branches") of a workflow function, and what they are waiting for.
 
 A sync workflow can start tasks inside `asyncio.run()`. Only the order of their first calls is fixed, so a
 second call raises AsyncBodyNeeded if it could race with another task.
@@ -10,41 +7,47 @@ second call raises AsyncBodyNeeded if it could race with another task.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from heapq import heappop, heappush
 from itertools import count
 from types import FrameType
-from typing import Any, NamedTuple
+from typing import Any
+from zlib import crc32
 
 from django_durable import compat
-from django_durable.core.record_names import CURSOR, ENQUEUE, SLEEP, TIMERS
 from django_durable.core.run import Wait
 from django_durable.exceptions import AsyncBodyNeeded
-from django_durable.runs.checkpoints import StoredCheckpoint
-from django_durable.workflows.replay.commit_order import CommitOrder
-from django_durable.workflows.replay.numbering import Branch, Numbering, TaskScope, current_task
+from django_durable.workflows.replay.numbering import Branch, TaskScope
 
 WHY = "several concurrent tasks make durable calls"
 INSTEAD = "make the workflow async, so that a replay can tell their calls apart"
 CHECK_INTERVAL = 0.1  # seconds between checks for a lost run while a sync body awaits a call
 
-# The loop iterations between two deliveries. asyncio can't tell when a body has finished with a result,
-# so this is a generous bound: each gather(), wait(), TaskGroup or queue on the way takes one to three. A body
-# that needs more gets the next result while it is still reacting. Each call still gets its own result, but
-# its tasks may interleave differently in a replay. A run may also be suspended before such a task has made
-# its next call, which then waits until the run is woken.
-ITERATIONS_TO_REACT = 24
-SKIP_AFTER = 0.1  # seconds to wait for an earlier recorded call, whose branch may still be busy
-UNRECORDED = 1 << 62
-LEAVING = UNRECORDED + 1  # the index of a branch that may suspend once all results are delivered
 DRIVER = "django_durable.workflows.runtime.driver"
 THREAD_WAITS = {"to_thread", "SyncToAsync.__call__"}
+LOCK_WAITS = {"Lock.acquire", "Semaphore.acquire"}
 # These waits can end without a durable call.
-OUTSIDE_WAITS = THREAD_WAITS | {"sleep", "Lock.acquire", "Semaphore.acquire"}
+OUTSIDE_WAITS = THREAD_WAITS | LOCK_WAITS | {"sleep"}
 TASK_WAITS = {"asyncio.locks", "asyncio.queues", "asyncio.tasks", "asyncio.taskgroups"}  # modules
-NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
+
+
+class NamedHash:
+    """Makes a future's hash depend on a name instead of its address.
+
+    Sets of such futures, like those that `asyncio.wait()` returns, have the same order in every process.
+    """
+
+    def __init__(self, name: str, /, *args: Any, **kwargs: Any) -> None:
+        self._hash = crc32(name.encode(errors="replace"))
+        super().__init__(*args, **kwargs)
+
+    def __hash__(self) -> int:
+        return self._hash
+
+
+class OrderedFuture(NamedHash, asyncio.Future[Any]):
+    """A future that a workflow function has created, for example with `asyncio.shield()`."""
 
 
 @dataclass(slots=True)
@@ -56,12 +59,15 @@ class Branches:
     waits: list[Wait] = field(default_factory=list)
     leaves: asyncio.Event = field(default_factory=asyncio.Event)
     left_for: Wait | None = None
+    deadlines: dict[str, float] = field(default_factory=dict)  # of the timers that were pending at that point
+    at_gate: list[TaskScope] = field(default_factory=list)  # the scopes whose steps may not begin yet
     has_cancelled_task: bool = False
+    # For each task whose cancellation came too late for its last call, the error and the number of requests
+    # that preceded it.
+    postponed: dict[asyncio.Task[Any], tuple[asyncio.CancelledError, int]] = field(default_factory=dict)
     main: dict[asyncio.Task[Any], TaskScope] = field(default_factory=dict)  # the body's task, while it runs
     check_end: Callable[[], None] = lambda: None  # ends the body if the execution is broken
-
-    def joined(self) -> Wait:
-        return Wait.joined(self.waits)
+    cancel_task: Callable[[asyncio.Task[Any]], object] = asyncio.Task.cancel
 
     def started(self, task: asyncio.Task[Any], scope: TaskScope) -> None:
         self.tasks[task] = scope
@@ -71,7 +77,7 @@ class Branches:
         """Note that the current asyncio task has awaited a durable call, so that `get_callers()` lists it."""
         task = asyncio.current_task()
         if task is not None and task in self.tasks:
-            self.tasks[task].has_called = True
+            self.tasks[task].mark_as_caller()
 
     def get_callers(self) -> set[asyncio.Task[Any]]:
         """Return the unfinished asyncio tasks that have made or awaited a durable call, such as a step."""
@@ -80,6 +86,23 @@ class Branches:
     def get_unfinished(self) -> dict[asyncio.Task[Any], TaskScope]:
         """Return the workflow's unfinished asyncio tasks, including the one that runs its function."""
         return {task: scope for task, scope in (self.main | self.tasks).items() if not task.done()}
+
+    def list_bystanders(self) -> list[asyncio.Task[Any]]:
+        """Return the tasks that aren't in a durable call, but might continue if those calls raised an error.
+
+        Other tasks that have no part in any call are left out. They may be meant to outlive the workflow.
+        """
+        bystanders = []
+        for task, scope in self.get_unfinished().items():
+            for _, frame in list_awaits(task)[-1:]:
+                takes_part = scope.has_called or task in self.main or frame.f_code.co_qualname in LOCK_WAITS
+                if takes_part and compat.get_module_name(frame) != DRIVER:
+                    bystanders.append(task)
+        return bystanders
+
+    def is_at_gate_within(self, scope: TaskScope) -> bool:
+        """Return whether a step of this scope, or of a task that it has started, is waiting at the gate."""
+        return any(scope in waiting.walk_up() for waiting in self.at_gate)
 
     def find_busy(self, functions: set[str] = OUTSIDE_WAITS) -> set[Branch]:
         """Return the branches whose asyncio tasks are currently awaiting one of `functions`.
@@ -95,15 +118,16 @@ class Branches:
             for branch in scope.branches
         }
 
-    def find_wakeable(self) -> set[Branch]:
+    def find_wakeable(self, timed: Container[asyncio.Task[Any] | None]) -> set[Branch]:
         """Return the `Branch` objects of the asyncio tasks that are waiting for a timer or I/O.
 
         Unlike a task that waits for another task, these can continue by themselves, so they aren't stuck.
+        `timed` holds the tasks that have a pending timer.
         """
         return {
             branch
             for task, scope in self.get_unfinished().items()
-            if _is_wakeable(task)
+            if _is_wakeable(task, has_timer=task in timed)
             for branch in scope.branches
         }
 
@@ -116,21 +140,12 @@ class Branches:
                 branch.was_cancelled = True
 
 
-def _is_wakeable(task: asyncio.Task[Any]) -> bool:
-    awaits = [(coroutine, compat.get_module_name(frame)) for coroutine, frame in list_awaits(task)]
-    if not awaits:
+def _is_wakeable(task: asyncio.Task[Any], *, has_timer: bool) -> bool:
+    modules = [compat.get_module_name(frame) for _, frame in list_awaits(task)]
+    if not modules or modules[-1] == DRIVER:
         return False
-    _, innermost = awaits[-1]
-    if innermost == DRIVER:
-        return False
-    if innermost not in TASK_WAITS and type(compat.get_awaited_future(task)) is asyncio.Future:
-        return True
-    now = task.get_loop().time()
-    return any(
-        compat.holds_timer(coroutine, now)
-        for coroutine, module in awaits
-        if not module.startswith("django_durable.")  # The run's own timeout would end the body instead.
-    )
+    is_future = isinstance(compat.get_awaited_future(task), OrderedFuture)
+    return has_timer or (is_future and modules[-1] not in TASK_WAITS)
 
 
 def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:
@@ -225,163 +240,3 @@ class SyncBodyTasks:
                 other.overlapping.add(task)
                 caller.overlapping.add(each)
         return caller
-
-
-class Waiter(NamedTuple):
-    order: int  # the index of a replayed result, or else UNRECORDED or LEAVING
-    position: int  # in the `CommitOrder`
-    is_next: asyncio.Future[None]
-
-
-class ResultOrder:
-    """Delivers results to an async workflow in their recorded order. Use it only on the event loop."""
-
-    def __init__(self, history: Mapping[int, StoredCheckpoint], numbering: Numbering) -> None:
-        ended = sorted(filter(_has_ended, history.values()), key=lambda row: (row.completed_at, row.step))
-        self._indexes = {row.step: index for index, row in enumerate(ended)}
-        self._starts = {row.step for row in ended if row.name == ENQUEUE and row.error is None}
-        self._undelivered = dict.fromkeys(range(len(ended)))  # in order
-        self._numbering = numbering
-        self._waiters: list[Waiter] = []
-        # The index of the call that each task is replaying.
-        self._replaying: dict[asyncio.Task[Any] | None, int] = {}
-        self.commits = CommitOrder()  # for the results that this execution records
-        self._is_delivery_scheduled = False
-        self._skip_timer: asyncio.TimerHandle | None = None
-
-    def has(self, number: int) -> bool:
-        """Return whether the history shows that the call with this step number has ended."""
-        return number in self._indexes
-
-    def take_index(self, numbers: Sequence[int]) -> int:
-        """Return the position at which a call's result is delivered in a replay, or UNRECORDED."""
-        if len(numbers) == 1:
-            return self._indexes.get(numbers[0], UNRECORDED)
-        # A call such as gather() has several step numbers, and the last to finish gives its position.
-        indexes = sorted(self._indexes[number] for number in numbers if number in self._indexes)
-        only_started = bool(numbers) and numbers[0] in self._starts and numbers[1] not in self._indexes
-        own = UNRECORDED if only_started or not indexes else indexes.pop()
-        for index in indexes:
-            self.delivered(index)  # Later results must not wait for the call's other steps.
-        return own
-
-    def delivered(self, index: int) -> None:
-        self._undelivered.pop(index, None)
-
-    @property
-    def is_replaying(self) -> bool:
-        """Whether the workflow is still waiting to receive the result of a replayed call."""
-        return bool(self._replaying) or (bool(self._waiters) and self._waiters[0].order < UNRECORDED)
-
-    @contextmanager
-    def replaying(self, index: int) -> Iterator[None]:
-        """Hold back all later results while the block replays the call at position `index`.
-
-        Replaying a call can take time: it may have to load a large result, or wait to be cancelled as it was
-        originally. Later results must not overtake it in the meantime.
-        """
-        task = current_task()
-        self._replaying[task] = index
-        try:
-            yield
-        finally:
-            if task in self._replaying:
-                del self._replaying[task]
-                self.delivered(index)
-                self._schedule_delivery()
-
-    @contextmanager
-    def executing(self, numbers: Sequence[int]) -> Iterator[None]:
-        """Keep later results from overtaking that of the new call with these step numbers."""
-        self.commits.begin_call(current_task(), numbers)
-        try:
-            yield
-        finally:
-            self.commits.end_call(numbers)
-            self.let_others_pass()
-
-    def let_others_pass(self) -> None:
-        """Stop holding back later results for what the current task has recorded so far."""
-        self.commits.take_position(current_task())
-        if self._waiters and self._skip_timer is None:  # A running timer schedules the delivery itself.
-            self._schedule_delivery()
-
-    async def wait_for_earlier(self, index: int = UNRECORDED) -> None:
-        """Wait until all earlier results are delivered to the workflow function."""
-        task = current_task()
-        self._replaying.pop(task, None)
-        position = self.commits.take_position(task)
-        if not self._numbering.is_concurrent:
-            self.delivered(index)
-            return
-        if (
-            index >= UNRECORDED
-            and not self._is_delivery_scheduled
-            and not self._waiters
-            and not self._undelivered
-            and not self.commits.has_earlier(position)
-        ):
-            self._schedule_delivery()
-            return
-        waiter = Waiter(index, position, asyncio.get_running_loop().create_future())
-        heappush(self._waiters, waiter)
-        self._schedule_delivery()
-        try:
-            await waiter.is_next
-        finally:
-            self.delivered(index)
-
-    @property
-    def _first_undelivered(self) -> int:
-        return next(iter(self._undelivered), LEAVING)
-
-    def _schedule_delivery(self) -> None:
-        if self._skip_timer is not None:
-            self._skip_timer.cancel()
-            self._skip_timer = None
-        if not self._is_delivery_scheduled:
-            self._is_delivery_scheduled = True
-            asyncio.get_running_loop().call_soon(self._deliver_after, ITERATIONS_TO_REACT)
-
-    def _deliver_after(self, iterations: int) -> None:
-        loop = asyncio.get_running_loop()
-        if iterations:
-            loop.call_soon(self._deliver_after, iterations - 1)
-            return
-        self._is_delivery_scheduled = False
-        while self._waiters and self._waiters[0].is_next.done():  # The waiter was cancelled.
-            heappop(self._waiters)
-        if not self._waiters:
-            return
-        if self._first_undelivered < self._waiters[0].order:
-            if self._first_undelivered not in self._replaying.values():
-                self._skip_timer = loop.call_later(SKIP_AFTER, self._skip_missing_calls)
-            return
-        first = self._waiters[0]
-        if first.order >= UNRECORDED and self.commits.has_earlier(first.position):
-            return  # The earlier result schedules the next delivery when it arrives.
-        heappop(self._waiters)
-        first.is_next.set_result(None)
-        if first.order == LEAVING:
-            for waiter in self._waiters:
-                if not waiter.is_next.done():
-                    waiter.is_next.set_result(None)
-            self._waiters.clear()
-        self._schedule_delivery()
-
-    def _skip_missing_calls(self) -> None:
-        """Skip recorded calls that the workflow function does not repeat, for example after a code change."""
-        self._skip_timer = None
-        # The calls after one that is being replayed may be waiting for its result.
-        end = min([self._waiters[0].order, *self._replaying.values()])
-        self._undelivered = dict.fromkeys(index for index in self._undelivered if index >= end)
-        self._schedule_delivery()
-
-
-def _has_ended(row: StoredCheckpoint) -> bool:
-    """Return whether the recorded call has ended. A sleep is recorded at its start and updated at its end."""
-    if row.step < 0 or row.name in TIMERS or row.name.startswith(CURSOR):
-        return False
-    if row.name != SLEEP:
-        return True
-    return row.completed_at >= float(row.output or 0) - NEAR

@@ -21,8 +21,9 @@ from django_durable.core.run import Run
 from django_durable.exceptions import CallLeftBehind, UnexpectedStep, UnknownPatch
 from django_durable.registry import workflows
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
-from django_durable.workflows.replay.branches import Branches, ResultOrder
+from django_durable.workflows.replay.branches import Branches
 from django_durable.workflows.replay.numbering import FIRST, Branch, Numbering, get_branch_name, is_keyed
+from django_durable.workflows.replay.result_order import ResultOrder
 
 POLL_INTERVAL = 0.005  # seconds
 # A replay has stalled after this many polls without progress. Counting polls rather than seconds ignores the
@@ -206,9 +207,10 @@ class Fit:
         # Leave out a branch that only waits for a timer or I/O after starting a task that isn't in the
         # history. That task's function may have been renamed, and would then repeat the recorded calls.
         new = self._waiting - {get_branch_name(row.key) for row in context.history.values()}
+        timed = {timer.task for timer in context.deliveries.timers.pending.values()}
         return context.branches.find_busy() | {
             branch
-            for branch in context.branches.find_wakeable().intersection(map(self._find_owner, rows))
+            for branch in context.branches.find_wakeable(timed).intersection(map(self._find_owner, rows))
             if not any(name.startswith(f"{branch.name}/") for name in new)
         }
 

@@ -52,6 +52,7 @@ class Branch:
     kinds: dict[str, int] = field(default_factory=dict)  # the number of those tasks for each function
     is_ordered: bool = True
     was_cancelled: bool = False
+    futures: tuple[int, int] = (0, 0)  # a number of calls, and how many futures it has created since then
     path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
 
     def create_child(self, kind: str = "task", *, in_order: bool = True) -> Branch:
@@ -66,6 +67,12 @@ class Branch:
 
     def build_key(self, call: int) -> str:
         return f"{self.name}:{call}"
+
+    def name_future(self) -> str:
+        """Return a name for a new future, which is the same in every replay."""
+        calls, count = self.futures
+        self.futures = self.calls, (count + 1 if calls == self.calls else 1)
+        return f"{self.name}:{self.futures}"
 
 
 def get_old_number(path: tuple[int, ...], call: int) -> int:
@@ -190,6 +197,7 @@ class Numbering:
         self.workflow_id = workflow_id
         self.body = Branch()
         self.last = 0
+        self.highest = 0  # among the numbers that this execution has taken
         self.branches = {"": self.body}
         self.has_tasks = False
         self.is_concurrent = False  # whether calls may end in another order than that in which they were made
@@ -246,10 +254,10 @@ class Numbering:
         branch = parent.create_child(kind, in_order=not compat.is_called_by_as_completed())
         self.has_tasks = True
         if compat.is_called_by_wait_for():
-            return TaskScope(self, branch, wait_for=WaitFor(starter, parent, kind))
+            return TaskScope(self, branch, starter, wait_for=WaitFor(starter, parent, kind))
         self.branches[branch.name] = branch
-        self.is_concurrent = self.is_concurrent or not is_keyed(parent.name)
-        return TaskScope(self, branch)
+        self.is_concurrent = True
+        return TaskScope(self, branch, starter)
 
     def _find_calling_branch(self, scope: TaskScope | None) -> Branch:
         if scope is None:
@@ -338,6 +346,7 @@ class Numbering:
         branch.calls += 1
         number = self._numbers.take(branch, branch.calls)
         self.last = number
+        self.highest = max(self.highest, number)
         if self.noted is not None:
             self.noted.append(number)
         if self._order is None and branch is not self.body:
@@ -388,10 +397,11 @@ class TaskScope:
 
     numbering: Numbering
     branch: Branch
+    starter: TaskScope | None = None  # the scope of the code that started the task or entered the block
     # The first task that made a durable call. Others may inherit the scope through its context variable, but
     # their calls raise UncountedTask.
     task: asyncio.Task[Any] | None = None
-    has_called: bool = False
+    has_called: bool = False  # whether it, or a task that it has started, has made a durable call
     line: str = ""  # the project's source line that started the task, unless its coroutine is the project's
     runs_in: asyncio.Task[Any] | None = None  # the task that it was created for, even before any call
     wait_for: WaitFor | None = None  # set until it is decided whether the task of a wait_for() is a branch
@@ -406,8 +416,25 @@ class TaskScope:
         """Note a durable call. Return False if a different asyncio task used this scope first."""
         task = current_task()
         self.task = self.task or task
-        self.has_called = True
+        self.mark_as_caller()
         return self.task is task
+
+    def mark_as_caller(self) -> None:
+        scope: TaskScope | None = self
+        while scope is not None and not scope.has_called:
+            scope.has_called = True
+            scope = scope.starter
+
+    def walk_up(self) -> Iterator[TaskScope]:
+        """Yield this scope, the one that started it, and so on."""
+        scope: TaskScope | None = self
+        while scope is not None:
+            yield scope
+            scope = scope.starter
+
+    def get_own_branch(self) -> Branch:
+        """Return this scope's branch, ignoring the tasks that `wait_for()` starts only in Python 3.11."""
+        return self.branch if self.wait_for is None else self.wait_for.caller.get_own_branch()
 
 
 def current_task() -> asyncio.Task[Any] | None:
@@ -429,8 +456,8 @@ def calls_under(numbering: Numbering, key: str) -> Iterator[None]:
     """
     outer = scope_here.get()
     if outer is not None:
-        outer.has_called = True
-    token = scope_here.set(TaskScope(numbering, numbering.keyed(key), runs_in=current_task()))
+        outer.mark_as_caller()
+    token = scope_here.set(TaskScope(numbering, numbering.keyed(key), outer, runs_in=current_task()))
     try:
         yield
     finally:

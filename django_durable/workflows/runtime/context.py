@@ -10,21 +10,23 @@ import logging
 import math
 import threading
 import time
-from collections.abc import Awaitable, Callable, Coroutine, Iterator, MutableMapping
+from collections.abc import Awaitable, Callable, Coroutine, Iterator, MutableMapping, Sequence
 from concurrent.futures import Future, wait
-from contextlib import AbstractContextManager, ExitStack, contextmanager
-from contextvars import ContextVar
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
+from contextvars import Context, ContextVar
 from dataclasses import dataclass
+from functools import partial
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
+from asgiref.sync import sync_to_async
 from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.functional import cached_property
 
 from django_durable import compat, exceptions
 from django_durable.core.obstacles import Obstacle
-from django_durable.core.record_names import GIVEN_UP
+from django_durable.core.record_names import ASYNCIO_TIMER, GIVEN_UP
 from django_durable.core.run import Fence, Run, Wait, Waiting
 from django_durable.database.retry import UserCodeRetryState
 from django_durable.registry import workflows
@@ -36,11 +38,13 @@ from django_durable.runs.checkpoints import (
     StoredCheckpoint,
 )
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Receipt, Write
-from django_durable.workflows.replay.branches import Branches, ResultOrder, SyncBodyTasks
+from django_durable.workflows.replay.branches import Branches, SyncBodyTasks
 from django_durable.workflows.replay.commit_order import CommitOrder
 from django_durable.workflows.replay.fit import Fit
 from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
 from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light
+from django_durable.workflows.replay.result_order import ResultOrder
+from django_durable.workflows.replay.wake_order import Awaited
 from django_durable.workflows.runtime.awaited import AwaitedRuns
 
 if TYPE_CHECKING:
@@ -225,6 +229,7 @@ class WorkflowContext:
     is_async: bool = False
     atomic_depth: int = 0  # how many atomic blocks were open before the body began, as in a test
     _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
+    call_variables: Context | None = None  # the context variables of an async body's background tasks
 
     # What the worker provides
     in_worker: bool = False  # False in tests, `start()` and isolated processes
@@ -237,6 +242,9 @@ class WorkflowContext:
 
     # The calls so far
     calls: int = 0  # how many step numbers were taken
+    enqueues: int = 0  # how many of them belong to enqueues
+    timer_records: Sequence[StoredCheckpoint] = ()  # They aren't calls, and are kept out of `history`.
+    noted_wait: Awaited | None = None  # what the call that is beginning waits for, if it is a wait
     # The latest write of a sync workflow, which keeps running until it needs the commit. Writes are committed
     # in order, so earlier ones needn't be tracked.
     pending_write: Receipt | None = None
@@ -265,10 +273,14 @@ class WorkflowContext:
     ) -> None:
         self.run = run
         self.history = history
+        if history and min(history) < 0:
+            self.timer_records = [row for row in history.values() if row.name == ASYNCIO_TIMER]
+            self.history = {step: row for step, row in history.items() if row.name != ASYNCIO_TIMER}
         self.writer = writer
         self.using = using
         self.call_step = call_step
         self.began = time.monotonic()
+        self.claimed_at = self.began  # earlier if the function has been called before under the same claim
         # The threads that run the workflow function. No others may make durable calls.
         self.threads = {threading.get_ident()}
         self.given_up: dict[int, int] = {}  # step number -> `calls` when it was cancelled
@@ -296,11 +308,15 @@ class WorkflowContext:
 
     @cached_property
     def deliveries(self) -> ResultOrder:
-        return ResultOrder(self.history if self.is_async else {}, self.numbering)
+        return ResultOrder(self)
 
     @cached_property
     def branches(self) -> Branches:
         return Branches()
+
+    @cached_property
+    def background(self) -> set[asyncio.Task[None]]:
+        return set()
 
     @cached_property
     def awaited(self) -> AwaitedRuns:
@@ -338,6 +354,15 @@ class WorkflowContext:
         repeat.
         """
         return min(SUSPENSION_COST + REPLAY_COST * self.calls, MAX_PATIENCE)
+
+    @property
+    def is_plain_task(self) -> bool:
+        """Whether this is a Django task that has at most enqueued others, and so is never replayed."""
+        return self.calls == self.enqueues and workflows.get(self.run.name).may_do_without_steps
+
+    def estimate_time(self) -> float:
+        """Return a Unix time that is a little before the database's current time, without a query."""
+        return self.run.started_us / 1_000_000 + time.monotonic() - self.claimed_at
 
     @property
     def fence(self) -> Fence:
@@ -409,7 +434,7 @@ class WorkflowContext:
         """Return this number's checkpoint, or None. Raise UnexpectedStep if it records a different call."""
         recorded = self.history.get(number)
         if recorded is not None and recorded.name == GIVEN_UP and self.is_async:
-            return None  # `give_up_again()` waits for the cancellation first.
+            return None  # `CallCancellation.expect()` waits for the cancellation first.
         if recorded is not None and recorded.name != name:
             self.fit.reject_call(recorded.step, recorded.name, name)
         return recorded
@@ -459,6 +484,42 @@ class WorkflowContext:
             self.broken_by = exceptions.Suspended(suspension, is_written=True)
             raise self.broken_by
         return receipt.wait()
+
+    async def commit_from_loop(self, change: Change) -> None:
+        """Commit a write from the event loop. If it fails, stop the workflow function. Don't cancel this."""
+        receipt = Receipt(change, is_awaited=True)
+        if self.in_worker:  # Only a worker's writer takes a write without blocking.
+            self._submit(receipt)
+            loop = asyncio.get_running_loop()
+            committed = asyncio.Event()
+            receipt.then(partial(loop.call_soon_threadsafe, committed.set))
+            await committed.wait()
+        else:
+            await sync_to_async(self._submit)(receipt)
+        self.await_commit(receipt)
+
+    def start_background(self, work: Coroutine[Any, Any, None]) -> None:
+        """Start a task for a query that no call awaits. If it fails, the workflow function is stopped."""
+
+        async def await_work() -> None:
+            try:
+                await work
+            except BaseException as error:
+                self.broken_by = self.broken_by or error
+                self.branches.check_end()
+
+        assert self.call_variables is not None, "an async body is executing"
+        # The loop's task factory would make it a branch.
+        task = asyncio.Task(await_work(), context=self.call_variables.copy())
+        self.background.add(task)
+        task.add_done_callback(self.background.discard, context=Context())
+
+    def executing(self, numbers: Sequence[int]) -> AbstractContextManager[None]:
+        """Return a context manager that keeps the result of an async workflow's new call in order."""
+        if not self.numbering.is_concurrent:
+            return nullcontext()
+        self.commit_order = self.deliveries.commits
+        return self.deliveries.executing(numbers)
 
     def _submit(self, *receipts: Receipt) -> None:
         if self.commit_order is not None:
@@ -547,6 +608,17 @@ class WorkflowContext:
         dropped.update(self.numbering.taken_from(origin.then))
         return FailureOrigin(tuple(sorted(dropped)), LAST)
 
+    def add_timers_to_retry(self, error: BaseException, origin: FailureOrigin | None) -> FailureOrigin | None:
+        """Extend `origin` by the timers that ended with the failure, so that a retry starts them afresh."""
+        if not self.is_async:
+            return origin
+        cause = self.failures.find_origin(error, self.calls)
+        timers = self.deliveries.timers.list_ended_since(self.calls if cause is None else cause.then - 1)
+        if not timers:
+            return origin
+        origin = origin or FailureOrigin((), LAST)
+        return origin._replace(steps=(*map(int, origin.steps), *timers))
+
     def check_result_wanted(self, number: int) -> None:
         """Raise an exception if this step's result must be discarded because of a cancellation."""
         # Once cancelled() has returned True, the step may have returned without finishing its work.
@@ -570,6 +642,8 @@ class WorkflowContext:
 
 
 _workflow: ContextVar[WorkflowContext | None] = ContextVar("durable_workflow", default=None)
+# The run whose async function is executing. This is None during that function's durable calls.
+function_here: ContextVar[WorkflowContext | None] = ContextVar("durable_function", default=None)
 
 
 class running_workflow:

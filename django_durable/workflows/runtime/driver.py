@@ -20,7 +20,7 @@ from django_durable.database import tenants
 from django_durable.runs.checkpoints import StepNumber
 from django_durable.runs.writes import ChildrenRejected
 from django_durable.workflows.faults import is_deploy_error
-from django_durable.workflows.replay.branches import UNRECORDED, cancelled_when
+from django_durable.workflows.replay.branches import cancelled_when
 from django_durable.workflows.replay.records import (
     AwaitAttempt,
     Commit,
@@ -34,16 +34,23 @@ from django_durable.workflows.replay.records import (
     Raised,
     replayed,
 )
+from django_durable.workflows.replay.result_order import UNRECORDED
 from django_durable.workflows.runtime import gate, hosting, tasks
+from django_durable.workflows.runtime.cancellations import AsyncCall, CallCancellation, Cancellation
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
     enclosing_workflow,
+    function_here,
     required,
 )
+from django_durable.workflows.runtime.event_loop import await_on_step_loop
 from django_durable.workflows.runtime.guards import expect_await, warn_if_thread_of_body
-from django_durable.workflows.runtime.tasks import AsyncCall
-from django_durable.workflows.runtime.threads import in_thread_to_completion, wait_for_commit
+from django_durable.workflows.runtime.threads import (
+    await_uncancellable,
+    in_thread_to_completion,
+    wait_for_commit,
+)
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -132,6 +139,7 @@ def _begin_async(
 ) -> Coroutine[Any, Any, Any]:
     numbers: list[StepNumber] = []
     context.numbering.noted = numbers
+    context.noted_wait = None
     try:
         begun = begin()
     except EndOfHistory as end:
@@ -142,7 +150,7 @@ def _begin_async(
     finally:
         context.numbering.noted = None
     index = context.deliveries.take_index(numbers) if context.history else UNRECORDED
-    return _adrive(context, begun, AsyncCall(call, numbers, index) if numbers else None)
+    return _adrive(context, begun, AsyncCall(call, numbers, index, context.noted_wait) if numbers else None)
 
 
 def is_plain_call() -> bool:
@@ -239,67 +247,117 @@ def _raising(error: BaseException) -> Operation:
 
 async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall | None) -> Any:
     """Run a durable call of an async workflow."""
-    if isinstance(begun, FromRecord) and call is not None and not context.numbering.has_tasks:
-        context.deliveries.delivered(call.order)
-        return drive(context, begun)
     branches = context.branches
-    branches.running += 1
+    deliveries = context.deliveries
     if context.numbering.has_tasks:
         branches.record_call()
+    elif isinstance(begun, FromRecord) and call and not (deliveries.takes_turns or branches.postponed):
+        deliveries.note_delivery(call.number, call.order)
+        return drive(context, begun)
+    if call is None and isinstance(begun, OnLoop):  # aprogress() resumes its task as asyncio.sleep(0) does.
+        return await begun(Cancellation())
+    branches.running += 1
+    token = function_here.set(None)
     try:
-        if call is None:
-            result = await adrive(context, begun, lambda: None)
-        else:
-            result = await _adrive_or_give_up(context, begun, call)
+        result = await (adrive(context, begun) if call is None else _adrive_or_give_up(context, begun, call))
     except EndOfHistory:
         while True:  # Wait for the other branches to reach the end of their history.
             await tasks.suspend_or_linger(context, Wait())
     except BaseException as error:
+        if isinstance(error, asyncio.CancelledError) and branches.left_for is not None:
+            raise exceptions.Suspended(branches.left_for) from None
         record_loss(error, context)
         branches.check_end()
         raise
     else:
         return context.unwrap(result)
     finally:
+        function_here.reset(token)
         branches.running -= 1
         if branches.waits:
             tasks.suspend_soon(context)
 
 
 async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:
+    cancellation = CallCancellation(context, call)
     try:
-        index = call.order
-        on_cancel = partial(tasks.discard_result, context, call)
         if context.history and context.was_given_up(call.number):
-            with context.deliveries.replaying(index):
-                await tasks.give_up_again(context, call)
-            index = UNRECORDED
-        if index != UNRECORDED:
-            with context.deliveries.replaying(index):
-                result = await adrive(context, begun, on_cancel)
-                await context.deliveries.wait_for_earlier(index)
-            return result
-        if context.history and call.number not in context.history:
-            await context.fit.catch_up(call.number)
-        if not context.numbering.has_tasks:
-            return await adrive(context, begun, on_cancel)
-        context.commit_order = context.deliveries.commits
-        with context.deliveries.executing(call.numbers):
-            result = await adrive(context, begun, on_cancel)
-            await context.deliveries.wait_for_earlier()
-        return result
+            await cancellation.expect()
+            result = await _execute(context, begun, call, cancellation)
+        elif call.order != UNRECORDED:
+            result = await _replay(context, begun, call, cancellation)
+        elif call.awaited is None and call.number in context.history:
+            result = await _end_interrupted_step(context, begun, call, cancellation)
+        else:
+            result = await _execute(context, begun, call, cancellation)
     except asyncio.CancelledError as cancel:
-        await tasks.give_up(context, call, cancel)
+        await cancellation.give_up(cancel)
         raise
+    finally:
+        context.deliveries.wake_order.leave(call.number)
+    cancellation.postpone()
+    return result
 
 
-async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel: Callable[[], None]) -> Any:
+async def _replay(
+    context: WorkflowContext, begun: DurableCall, call: AsyncCall, cancellation: CallCancellation
+) -> Any:
+    with context.deliveries.loading(call.order):
+        cancellation.keep_result()
+        if isinstance(begun, FromRecord | NonBlocking):
+            result = await adrive(context, begun, cancellation)
+        else:
+            result = await await_uncancellable(adrive(context, begun), cancellation.note)
+        cancellation.keep_result()
+    await context.deliveries.wait_for_turn(call.number, call.order, cancellation.note_in_line)
+    return result
+
+
+async def _end_interrupted_step(
+    context: WorkflowContext, begun: DurableCall, call: AsyncCall, cancellation: CallCancellation
+) -> Any:
+    """Return the result of an atomic step whose `on_commit()` callbacks were cut off, as a new result."""
+    cancellation.keep_result()
+    with context.executing(call.numbers):
+        result = await await_uncancellable(adrive(context, begun), cancellation.note)
+        await context.deliveries.wait_for_turn(call.number, UNRECORDED, cancellation.note_in_line)
+    return result
+
+
+async def _execute(
+    context: WorkflowContext, begun: DurableCall, call: AsyncCall, cancellation: CallCancellation
+) -> Any:
+    deliveries = context.deliveries
+    cancellation.check()
+    may_race = context.numbering.is_concurrent or bool(deliveries.timers.pending)
+    if call.awaited is not None and deliveries.wake_order.is_active and may_race:
+        is_complete = await deliveries.wait_for_replay()
+        if is_complete:
+            await deliveries.wake_order.hold(call.numbers, call.awaited)
+    if context.history and call.number not in context.history:
+        await context.fit.catch_up(call.number)
+    with context.executing(call.numbers):
+        result = await adrive(context, begun, cancellation)
+        cancellation.keep_result()
+        await deliveries.wait_for_turn(call.number, UNRECORDED, cancellation.note_in_line)
+    return result
+
+
+async def adrive(
+    context: WorkflowContext | None, begun: DurableCall, cancellation: Cancellation | None = None
+) -> Any:
     """Run a durable call from async code. Return its value, or a `Raised` tuple holding its exception.
 
-    The parts of the call that may block run on a thread.
+    The parts of the call that may block run on a thread, and can't be interrupted. If the call is cancelled
+    but finishes all the same, the cancellation is only noted in `cancellation`, provided that there is one.
     """
+    if cancellation is None:
+        cancellation = Cancellation()
+        result = await adrive(context, begun, cancellation)
+        cancellation.check()
+        return result
     if isinstance(begun, OnLoop):
-        return await begun(on_cancel)
+        return await begun(cancellation)
     if isinstance(begun, FromRecord):
         return replayed(begun.recorded)
     if isinstance(begun, NonBlocking):
@@ -307,16 +365,18 @@ async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel:
         request = _advance(operation, None)
     else:
         operation = begun
-        request = await in_thread_to_completion(partial(_advance, operation, None), on_cancel)
+        request = await in_thread_to_completion(partial(_advance, operation, None), cancellation.note)
     while not isinstance(request, _Finished):
-        if context is not None and context.numbering.has_tasks and not isinstance(request, Commit):
+        if not isinstance(request, Commit):
             # The call isn't over. At most, it has recorded its beginning, such as the start of a child.
-            context.deliveries.let_others_pass()
-        answer = await _await(context, request, on_cancel)
+            cancellation.check()
+            if context is not None and context.numbering.has_tasks:
+                context.deliveries.let_others_pass()
+        answer = await _await(context, request, cancellation)
         if isinstance(request, Commit | OnLoop):  # All that's left is to return, which doesn't block.
             request = _advance(operation, answer)
         else:
-            request = await in_thread_to_completion(partial(_advance, operation, answer), on_cancel)
+            request = await in_thread_to_completion(partial(_advance, operation, answer), cancellation.note)
     return request.value
 
 
@@ -332,20 +392,20 @@ async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowCont
             stack.enter_context(cancelled_when(lambda: context.broken_by))
         begun = await sync_to_async(begin, thread_sensitive=True)()
         try:
-            result = await adrive(None, begun, lambda: None)
+            result = await adrive(None, begun)
         except BaseException as error:
             record_loss(error, context)
             raise
         return _unwrap(None, result)
 
 
-async def _await(context: WorkflowContext | None, request: Any, on_cancel: Callable[[], None]) -> Any:
+async def _await(context: WorkflowContext | None, request: Any, cancellation: Cancellation) -> Any:
     if isinstance(request, AwaitAttempt):
-        return await request.begin()
+        return await await_on_step_loop(request.begin)
     if isinstance(request, OnLoop):
-        return await request(on_cancel)
+        return await request(cancellation)
     if isinstance(request, Commit):
-        await wait_for_commit(request.receipt, on_cancel)
+        await wait_for_commit(request.receipt, cancellation.note)
         if context is not None:
             context.await_commit(request.receipt)  # This raises if the write was rejected.
     elif isinstance(request, Pause):

@@ -8,9 +8,8 @@ have ended, and any worker can claim it again as soon as it is allowed to contin
 from __future__ import annotations
 
 import asyncio
-import time
 from collections.abc import Callable
-from datetime import timedelta
+from datetime import UTC, datetime
 
 from django_durable.core.run import END_OF_PAUSE, Wait
 from django_durable.exceptions import DeadlinePassed, Suspended
@@ -29,9 +28,11 @@ def pass_gate(context: WorkflowContext, is_queue_paused: Callable[[], bool] = la
         awaited = context.get_gate_wait() or (END_OF_PAUSE if is_queue_paused() else None)
         if awaited is None:
             return
-        # This is a little before the database's current time, and takes no query.
-        now = context.run.started_at + timedelta(seconds=time.monotonic() - context.began)
-        yield Wait(until=now, purpose=awaited)  # It returns only if other calls are still working.
+        yield build_wait(context, awaited)  # It returns only if other calls are still working.
+
+
+def build_wait(context: WorkflowContext, awaited: str) -> Wait:
+    return Wait(until=datetime.fromtimestamp(context.estimate_time(), UTC), purpose=awaited)
 
 
 async def wait_in_sync_body(context: WorkflowContext, wait: Wait) -> None:

@@ -1,8 +1,7 @@
 """Warns about mistakes in a workflow function that make it unsafe or slow to replay.
 
 * Making a durable call, such as calling a step, from another thread.
-* Querying the database outside a step.
-* Relying on an asyncio timer, which is lost when the run is suspended.
+* Querying the database, or waiting for the network or a thread, outside a step.
 * Never awaiting an async durable call.
 * Passing different arguments to a call during a replay.
 * Recording a very long history instead of calling `continue_as_new()`.
@@ -15,6 +14,7 @@ import inspect
 import json
 import logging
 import re
+import sysconfig
 import threading
 from collections.abc import Callable, Coroutine, Iterable
 from contextlib import suppress
@@ -40,6 +40,7 @@ from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
     enclosing_workflow,
+    function_here,
 )
 
 C = TypeVar("C", bound=Coroutine[Any, Any, Any])
@@ -61,6 +62,8 @@ THREAD_ENTRIES = {
     "django_durable.workflows.runtime.hosting",
 }
 NOT_THE_PROJECT = {"asgiref", "asyncio", "concurrent", "contextlib", "django", "django_durable", "threading"}
+THREAD_CALLERS = {__name__, "django_durable.workflows.runtime.event_loop", "asyncio.threads", "asgiref.sync"}
+LIBRARY_FOLDERS = (sysconfig.get_path("stdlib"), sysconfig.get_path("purelib"), sysconfig.get_path("platlib"))
 UNKNOWN_LINE = "by an async call"
 WRITES_AGAIN = (
     "Run %s %s writes to the database outside of a step (%s). The write is repeated after "
@@ -71,9 +74,10 @@ READS_AGAIN = (
     "every wait, crash or retry, and if its result has changed, steps get the recorded results of other "
     "calls. Move it into a step."
 )
-TIMER_IS_LOST = (
-    "Run %s %s is suspended with an asyncio timer pending (%s). That timer is lost, and won't wake the run. "
-    "Use asleep(), or the timeout of the durable call, as in arecv(timeout=...)."
+WAITS_AGAIN = (
+    "Run %s %s waits for the network, a process or a thread outside of a step (%s). That is repeated after "
+    "every wait, crash or retry, and if its result or its timing has changed, steps get the recorded results "
+    "of other calls. Move it into a step."
 )
 NEVER_AWAITED = (
     "Run %s %s never awaited a call (%s), so %s had no effect. In an async workflow, add await. In a "
@@ -209,18 +213,43 @@ def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
     return find_project_line(frame for _, frame in reversed(list_awaits(task)))
 
 
-def warn_about_lost_timers(context: WorkflowContext) -> None:
-    """Warn if a run is being suspended while an asyncio timer, such as `asyncio.sleep()`, is pending.
+def warn_about_thread() -> None:
+    """Warn if the project's code in an async workflow function is handing a call to a thread.
 
-    The timer is lost, and won't wake the run.
+    Calls that libraries make are left alone. Those of the ORM get the warning about queries instead.
     """
-    now = asyncio.get_running_loop().time()
-    for task, scope in context.branches.get_unfinished().items():
-        line = scope.line
-        for coroutine, frame in list_awaits(task):
-            line = find_project_line([frame]) or line
-            if line and compat.holds_timer(coroutine, now):
-                _warn_about_line(context, "lost_timer", TIMER_IS_LOST, line)
+    if (context := _get_replayed_function()) is None:
+        return
+    for frame in compat.walk_stack(inspect.currentframe()):
+        if compat.get_module_name(frame) not in THREAD_CALLERS:
+            if _is_own_code(frame):
+                _warn_about_line(context, "wait_in_body", WAITS_AGAIN, find_project_line([frame]))
+            return
+
+
+def warn_about_input() -> None:
+    """Warn if an async workflow function is connecting to a server or starting a process."""
+    if (context := _get_replayed_function()) is None:
+        return
+    # A library may connect in a task of its own, so look at the tasks that started this one too.
+    scope = scope_here.get()
+    tasks = [each.runs_in for each in (scope.walk_up() if scope else ()) if each.runs_in is not None]
+    frames = [*compat.walk_stack(inspect.currentframe())]
+    frames += [frame for task in tasks for _, frame in reversed(list_awaits(task))]
+    line = find_project_line(filter(_is_own_code, frames))
+    _warn_about_line(context, "wait_in_body", WAITS_AGAIN, line or UNKNOWN_LINE)
+
+
+def _get_replayed_function() -> WorkflowContext | None:
+    """Return the run if the caller is its async function, unless that is a Django task without steps."""
+    context = function_here.get()
+    return None if context is None or context.is_ending or context.is_plain_task else context
+
+
+def _is_own_code(frame: FrameType) -> bool:
+    """Return whether the frame belongs to the project, and not to Python or an installed library."""
+    is_installed = frame.f_code.co_filename.startswith(LIBRARY_FOLDERS)
+    return _is_in_project(frame.f_globals.get("__name__")) and not is_installed
 
 
 def expect_await(context: WorkflowContext, title: str, coroutine: C) -> C:
@@ -264,7 +293,7 @@ def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> N
 
 def has_long_history(context: WorkflowContext) -> bool:
     """Return whether the run's history is long enough to recommend continue_as_new()."""
-    length = len(context.history)
+    length = len(context.history) + len(context.timer_records)
     if length <= LONG_HISTORY:
         return False
     awaited = context.awaited
@@ -273,7 +302,7 @@ def has_long_history(context: WorkflowContext) -> bool:
 
 
 def warn_about_long_replay(context: WorkflowContext) -> None:
-    warn_once(context.run, "long_replay", LONG_REPLAY, len(context.history))
+    warn_once(context.run, "long_replay", LONG_REPLAY, len(context.history) + len(context.timer_records))
 
 
 def _warn_about_line(context: WorkflowContext, event: str, message: str, line: str, *args: object) -> None:

@@ -1,4 +1,4 @@
-"""Tracks the asyncio tasks of an async workflow, handles cancelled calls, and suspends the run.
+"""Tracks the asyncio tasks of an async workflow, and suspends the run.
 
 The run is suspended once all its unfinished durable calls are waiting.
 """
@@ -7,33 +7,27 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-import json
 import threading
 import time
 from collections.abc import Coroutine, Generator
 from contextlib import suppress
-from contextvars import copy_context
-from typing import Any, NamedTuple
+from contextvars import Context, copy_context
+from functools import partial
+from typing import Any
 
 from django_durable import compat
-from django_durable.core.record_names import GIVEN_UP
+from django_durable.conf import settings
 from django_durable.core.run import Wait
 from django_durable.database import tenants
 from django_durable.exceptions import DeadlinePassed, GivenUp, Superseded, Suspended, WorkerStopping
-from django_durable.payloads import serializer
-from django_durable.runs.checkpoints import StepNumber
-from django_durable.runs.writes import Change
-from django_durable.workflows.replay.branches import (
-    CHECK_INTERVAL,
-    ITERATIONS_TO_REACT,
-    LEAVING,
-    THREAD_WAITS,
-    Branches,
-)
+from django_durable.workflows.replay.branches import CHECK_INTERVAL, THREAD_WAITS, Branches, NamedHash
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
-from django_durable.workflows.runtime import guards
-from django_durable.workflows.runtime.context import WorkflowContext, current_workflow
-from django_durable.workflows.runtime.threads import on_thread_uncancellable
+from django_durable.workflows.runtime import gate, guards
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current_workflow,
+    step_here,
+)
 
 Work = Coroutine[Any, Any, Any] | Generator[Any, None, Any]
 
@@ -41,7 +35,6 @@ ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended, WorkerStop
 MARGIN = 5.0  # extra seconds that a replay waits for a cancellation, beyond the recorded time
 POLL_DURATION = 0.002  # seconds that one poll of a waiting branch takes
 LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run
-ITERATIONS_AFTER_WAIT = 3  # loop iterations before suspending, in which a branch may make another call
 
 
 class tasks_as_branches:
@@ -57,12 +50,13 @@ class tasks_as_branches:
         self._thread = threading.get_ident()
         self._before = self._loop.get_task_factory()
         self._timer: asyncio.TimerHandle | None = None
-        self._has_cancelled = False
+        self._cancellations = 0  # how often this class has cancelled the function's task
 
     def __enter__(self) -> None:
         ignore_control_flow(self._loop)
         self._token = scope_here.set(self._scope)
         self._context.branches.main[self._task] = self._scope
+        self._context.branches.cancel_task = self._cancel
         self._context.branches.check_end = self._check_end
         if not isinstance(self._before, CountingTaskFactory):
             self._loop.set_task_factory(CountingTaskFactory(self._before))
@@ -72,10 +66,16 @@ class tasks_as_branches:
         scope_here.reset(self._token)
         self._context.branches.main.clear()
         self._context.branches.check_end = lambda: None
+        self._context.branches.cancel_task = asyncio.Task.cancel
         if self._timer is not None:
             self._timer.cancel()
-        if self._has_cancelled:
+        for _request in range(self._cancellations):
             self._task.uncancel()
+
+    def _cancel(self, task: asyncio.Task[Any]) -> None:
+        was_cancelled = task.cancel()
+        if was_cancelled and task is self._task:
+            self._cancellations += 1
 
     def _check_end(self) -> None:
         context = self._context
@@ -88,20 +88,32 @@ class tasks_as_branches:
         return set(map(compat.get_awaited_future, self._context.branches.get_unfinished()))
 
     def _cancel_soon(self, awaited: set[object], deadline: float) -> None:
-        self._timer = self._loop.call_later(CHECK_INTERVAL, self._cancel_if_unmoved, awaited, deadline)
+        check = partial(self._cancel_if_unmoved, awaited, deadline)
+        self._timer = self._loop.call_later(CHECK_INTERVAL, check, context=Context())
 
     def _cancel_if_unmoved(self, awaited: set[object], deadline: float) -> None:
         """Cancel a workflow function that is still waiting although its run has been suspended or stopped.
 
         Only durable calls raise Suspended, so a wait on an `asyncio.Queue`, for example, would never end.
         """
-        if self._task.cancelling():
+        if self._task.cancelling() > self._cancellations:
             return
         if self._list_awaited() <= awaited or time.monotonic() >= deadline:
-            self._has_cancelled = self._task.cancel()
+            self._cancel(self._task)
         else:
             # A task is now awaiting something else, so it may be cleaning up. Check again later.
             self._cancel_soon(awaited, deadline)
+
+
+class WorkflowTask(NamedHash, asyncio.Task[Any]):
+    """An asyncio task that may execute a workflow function, or that one has started."""
+
+    cancellation: asyncio.CancelledError | None = None  # the latest one that didn't come from within a step
+
+    def cancel(self, msg: Any = None) -> bool:
+        if step_here.get() is None:
+            self.cancellation = asyncio.CancelledError() if msg is None else asyncio.CancelledError(msg)
+        return super().cancel(msg)
 
 
 class CountingTaskFactory:
@@ -120,7 +132,7 @@ class CountingTaskFactory:
         run = current_workflow()
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or run is None:
-            return self._create_task(loop, work, **options)
+            return self._create_task(loop, work, str(id(work)), options)
         # Identify the task now, because tasks may reach their first calls in any order.
         own = scope.numbering.start_task(scope, compat.get_coroutine_name(work))
         frames = [work.cr_frame] if inspect.iscoroutine(work) and work.cr_frame else []
@@ -130,71 +142,17 @@ class CountingTaskFactory:
         # If tasks share a context, all but the first get a copy.
         options["context"] = context if context.get(scope_here) is scope else context.copy()
         options["context"].run(scope_here.set, own)
-        task = self._create_task(loop, work, **options)
+        task = self._create_task(loop, work, own.branch.name, options)
         own.runs_in = task
         run.branches.started(task, own)
         return task
 
-    def _create_task(self, loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> Any:
-        if self.before is None:
+    def _create_task(self, loop: asyncio.AbstractEventLoop, work: Work, key: str, options: Any) -> Any:
+        if self.before is not None:
+            return self.before(loop, work, **options)
+        if step_here.get() is not None:
             return asyncio.Task(work, loop=loop, **options)
-        return self.before(loop, work, **options)
-
-
-class AsyncCall(NamedTuple):
-    """A durable call of an async workflow."""
-
-    title: str
-    numbers: list[StepNumber]
-    order: int  # its index among the recorded calls, by time of completion
-
-    @property
-    def number(self) -> StepNumber:
-        """The first step number that the call took, which identifies it."""
-        return self.numbers[0]
-
-
-async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseException) -> None:
-    """Record that the workflow has cancelled this call, so that a replay expects the same cancellation."""
-    # If the CancelledError makes the run fail, a retry treats this call as the failed step.
-    context.record_failure(cancel, (call.number,))
-    discard_result(context, call)
-    if not context.is_ending and call.number not in context.history:
-        await on_thread_uncancellable(lambda: _record(context, call))
-
-
-def discard_result(context: WorkflowContext, call: AsyncCall) -> None:
-    """Prevent the result of a cancelled step that is still running from being recorded."""
-    context.given_up.setdefault(call.number, context.calls)
-
-
-def _record(context: WorkflowContext, call: AsyncCall) -> None:
-    seconds = time.monotonic() - context.began
-    output = json.dumps({"call": call.title, "seconds": round(seconds, 3)})
-    error = serializer.encode_error(asyncio.CancelledError(f"the workflow cancelled {call.title}"))
-    given = {"output": output, "error": error, "seconds": seconds, "key": call.number.key}
-    _write("insert_cancelled_call", context, call.number, **given)
-
-
-async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
-    """Replay a cancelled call by waiting for the workflow to cancel it again, as with `asyncio.timeout()`."""
-    recorded = json.loads(context.history[call.number].output or "{}")
-    if recorded["call"] != call.title:
-        context.fit.reject_call(call.number, recorded["call"], call.title)
-    # Returning a result would send the workflow down a different path than before.
-    await asyncio.sleep(max(recorded["seconds"] - (time.monotonic() - context.began), 0) + MARGIN)
-    # The call wasn't cancelled this time, so delete its checkpoint and let it execute.
-    await on_thread_uncancellable(lambda: _forget(context, call.number))
-
-
-def _forget(context: WorkflowContext, number: int) -> None:
-    context.check_live_call(number, GIVEN_UP)
-    _write("delete_cancelled_call", context, number)
-    context.history.pop(number, None)
-
-
-def _write(statement: str, context: WorkflowContext, number: int, **values: object) -> None:
-    context.commit(Change(context.fence, statement, {"step": number, "name": GIVEN_UP, **values}))
+        return WorkflowTask(key, work, loop=loop, **options)
 
 
 class IgnoreControlFlow:
@@ -231,64 +189,64 @@ async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
     If other calls are still working, sleep briefly and return, so that the caller can check whether `wait` is
     over.
     """
-    await context.deliveries.wait_for_earlier(LEAVING)
     branches = context.branches
-    branches.waits.append(wait)
+    scopes = [scope] if wait.is_at_gate and (scope := scope_here.get()) is not None else []
+    branches.at_gate += scopes
     try:
-        if wait.is_at_gate:
-            await _linger_at_gate(context, wait)
-        else:
-            suspend_soon(context, ITERATIONS_AFTER_WAIT)
-            await _linger(branches)
-    finally:
-        branches.waits.remove(wait)
-
-
-async def _linger_at_gate(context: WorkflowContext, wait: Wait) -> None:
-    """Wait until the gate opens, or raise Suspended."""
-    while True:
-        suspend_soon(context, ITERATIONS_AFTER_WAIT)
+        await context.deliveries.wait_for_results()
+        branches.waits.append(wait)
         try:
-            await _linger(context.branches)
-        except asyncio.CancelledError:
-            if context.is_ending:
-                raise
-            # A timeout around the step may have expired only because of this wait, and must not change the
-            # run's course. So the gate stays closed, and the replay decides whether the step is cancelled.
-            context.get_gate_wait = lambda: wait.purpose
-        if context.is_ending or not context.get_gate_wait():
-            return
+            suspend_soon(context)
+            await _linger(branches)
+        finally:
+            branches.waits.remove(wait)
+    finally:
+        for scope in scopes:
+            branches.at_gate.remove(scope)
 
 
-def suspend_soon(context: WorkflowContext, iterations: int = ITERATIONS_TO_REACT) -> None:
-    """Let the event loop run `iterations` times, then suspend the run if all its durable calls are waiting.
+def suspend_soon(context: WorkflowContext) -> None:
+    """Once the workflow function is idle, suspend the run if all its durable calls are waiting."""
+    context.deliveries.call_when_idle(partial(_suspend_if_waiting, context))
 
-    The delay gives the workflow's other asyncio tasks time to make further calls.
-    """
+
+def _suspend_if_waiting(context: WorkflowContext) -> None:
     branches = context.branches
-    if iterations:
-        asyncio.get_running_loop().call_soon(suspend_soon, context, iterations - 1)
-    elif branches.waits and len(branches.waits) == branches.running and branches.left_for is None:
-        _suspend_unless_on_thread(context)
-
-
-def _suspend_unless_on_thread(context: WorkflowContext) -> None:
-    """Suspend the run, unless one of its asyncio tasks is waiting for work on a thread.
-
-    That task may yet make more durable calls, so the decision is then left to the next poll.
-    """
-    branches = context.branches
-    if context.thread_calls or branches.find_busy(THREAD_WAITS):
+    if not branches.waits or len(branches.waits) != branches.running or branches.left_for is not None:
+        return
+    context.deliveries.wake_order.leave_all()
+    # A task that is waiting for a thread may yet make more durable calls. The next poll decides again.
+    if context.thread_calls or branches.find_busy(THREAD_WAITS) or _has_timer_soon(context):
         return
     if context.history:
         context.fit.check_branches()
-    if not context.get_gate_wait():  # Otherwise the workflow isn't to blame for the suspension.
-        guards.warn_about_lost_timers(context)
     guards.warn_about_unawaited_calls(context, has_ended=False)
-    branches.left_for = branches.joined()
+    timers = context.deliveries.timers
+    waits = branches.waits
+    if awaited := context.get_gate_wait():
+        # Timers must not run out during a pause or a deploy. They start over when the run continues.
+        waits = [*waits, gate.build_wait(context, awaited)] if timers.pending else waits
+    else:
+        branches.deadlines = timers.list_deadlines()
+    branches.left_for = Wait.joined(waits)
     context.broken_by = context.broken_by or Suspended(branches.left_for)
+    # Otherwise asyncio.wait(), for example, would return as soon as the calls raise Suspended.
+    for task in branches.list_bystanders():
+        branches.cancel_task(task)
     branches.leaves.set()
     branches.check_end()
+
+
+def _has_timer_soon(context: WorkflowContext) -> bool:
+    """Return whether an asyncio timer is due so soon that the run should wait for it in the worker."""
+    timers = context.deliveries.timers
+    if timers.has_turn:
+        return True
+    if not timers.pending or context.is_dry_run or context.get_gate_wait():
+        return False
+    # Count from the last result, so that a loop of short timers can't keep a waiting run in its slot.
+    seconds = timers.count_seconds_left()
+    return seconds <= 0 or seconds + time.monotonic() - timers.last_result_at <= settings().suspend_after
 
 
 async def _linger(branches: Branches) -> None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections import deque
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Coroutine
 from concurrent.futures import Future
 from contextlib import suppress
 from contextvars import copy_context
@@ -19,12 +19,12 @@ from weakref import WeakKeyDictionary, ref
 
 from asgiref.sync import sync_to_async
 
-from django_durable import compat
 from django_durable.database import tenants
 from django_durable.database.retry import remember_outage
 from django_durable.exceptions import ControlFlow, GivenUp
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.runs.writes import Receipt
+from django_durable.workflows.replay.result_order import OnCancel
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
 
 P = ParamSpec("P")
@@ -54,13 +54,6 @@ class TrackedThreads(tenants.TenantThreadPool):
         return track_call(super().submit(function, *args, **kwargs))
 
 
-def track_temporary_loop() -> None:
-    """Make the run wait for its `asyncio.to_thread()` calls on a temporary event loop, as used in tests."""
-    loop = asyncio.get_running_loop()
-    if compat.is_temporary_loop(loop):
-        loop.set_default_executor(TrackedThreads())
-
-
 async def wait_for_threads(context: WorkflowContext) -> None:
     """Wait for the calls that a finished workflow function has left on threads, ignoring cancellations.
 
@@ -80,59 +73,55 @@ async def in_thread(work: Callable[[], R]) -> R:
     return await sync_to_async(work, thread_sensitive=True)()
 
 
-async def in_thread_to_completion(work: Callable[[], Any], on_cancel: Callable[[], None]) -> Any:
+async def in_thread_to_completion(work: Callable[[], Any], on_cancel: OnCancel) -> Any:
     """Run `work` on a thread and return its result.
 
-    If cancelled while `work` is running, call `on_cancel`, and let `work` finish before raising.
+    If cancelled while `work` is running, call `on_cancel` and let `work` finish. If it then succeeds, return
+    its result. The caller decides whether to raise the cancellation.
     """
     future: Future[Any] = Future()
     try:
         await _run(future, work)
-    except asyncio.CancelledError:
+    except asyncio.CancelledError as cancel:
         was_cancelled = future.cancel()
-        if not was_cancelled:
-            on_cancel()
-            await _wait_for_future(future)
-            error = future.exception()
-            if isinstance(error, ControlFlow) and not isinstance(error, GivenUp):
-                raise error from None
-        raise
+        if was_cancelled:
+            raise
+        on_cancel(cancel)
+        await _wait_for_future(future)
+        error = future.exception()
+        if isinstance(error, ControlFlow) and not isinstance(error, GivenUp):
+            raise error from None
+        if error is not None:
+            raise
     return future.result()
 
 
-async def on_thread_uncancellable(work: Callable[[], None]) -> None:
-    """Run `work` to completion on a thread, ignoring cancellations."""
-    done: list[bool] = []
-
-    def run_and_mark() -> None:
-        work()
-        done.append(True)
-
-    while not done:
-        with suppress(asyncio.CancelledError):
-            await in_thread_to_completion(run_and_mark, lambda: None)
+async def await_uncancellable(work: Coroutine[Any, Any, R], on_cancel: OnCancel) -> R:
+    """Await `work` and return its result. If cancelled in the meantime, call `on_cancel` and keep waiting."""
+    task = asyncio.Task(work)  # The loop's task factory would make it a branch.
+    while not task.done():
+        try:
+            await asyncio.wait([task])
+        except asyncio.CancelledError as cancel:
+            on_cancel(cancel)
+    return task.result()
 
 
-async def wait_for_commit(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
+async def wait_for_commit(receipt: Receipt, on_cancel: OnCancel) -> None:
     """Wait until the write that `receipt` tracks has committed or failed.
 
-    If the caller is cancelled, call `on_cancel` at once, but raise CancelledError only after the write.
+    If cancelled in the meantime, call `on_cancel` and keep waiting.
     """
     loop = asyncio.get_running_loop()
     resolver = _get_resolver(loop)
-    cancel: asyncio.CancelledError | None = None
     while True:
         answered = loop.create_future()
         receipt.then(partial(resolver.resolve, answered))
         try:
             await answered
-            break
-        except asyncio.CancelledError as error:
-            cancel = error
-            on_cancel()
-    if cancel is not None:
-        receipt.wait()  # An error that ended the execution takes precedence over the cancellation.
-        raise cancel
+            return
+        except asyncio.CancelledError as cancel:
+            on_cancel(cancel)
 
 
 class FutureResolver:

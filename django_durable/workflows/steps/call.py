@@ -18,6 +18,7 @@ from django.db.transaction import atomic
 from django_durable import compat, exceptions
 from django_durable.claims.rates import StartRequest
 from django_durable.conf import settings
+from django_durable.core.formats import ASYNCIO_HEADERS
 from django_durable.core.record_names import RETRIES
 from django_durable.core.run import Wait, from_microseconds
 from django_durable.database import retry
@@ -26,7 +27,14 @@ from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, restore
 from django_durable.payloads.redaction import redacts
 from django_durable.registry import KEY, StepDeclaration
-from django_durable.runs.checkpoints import Checkpoint, StepNumber
+from django_durable.runs.checkpoints import (
+    Checkpoint,
+    StepNumber,
+    StoredCheckpoint,
+    is_before_callbacks,
+    mark_before_callbacks,
+    remove_callbacks_mark,
+)
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt, Write
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
 from django_durable.workflows.faults import Fault, blame
@@ -47,6 +55,7 @@ from django_durable.workflows.replay.records import (
     raised,
     replayed,
 )
+from django_durable.workflows.runtime.cancellations import Cancellation
 from django_durable.workflows.runtime.context import (
     StepContext,
     WorkflowContext,
@@ -55,6 +64,7 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import adrive, perform, record_loss
+from django_durable.workflows.runtime.event_loop import await_on_step_loop
 from django_durable.workflows.runtime.gate import pass_gate
 from django_durable.workflows.runtime.guards import warn_about_arguments
 from django_durable.workflows.runtime.tasks import suspend_or_linger
@@ -88,6 +98,8 @@ def _begin(
             check_not_copied(context, recorded)
         if recorded.digest and has_changed(recorded.digest, context.run.id, number, step, (args, kwargs)):
             warn_about_arguments(context, number, step.title)
+        if context.is_async and is_before_callbacks(recorded):
+            return at_once(partial(_end_after_crash, context, recorded))
         return FromRecord(recorded) if is_light(recorded) else at_once(lambda: replayed(recorded))
     call_class = AtomicStepCall if step.atomic else RecordedStepCall
     call = call_class(context, number, step, args, kwargs)
@@ -95,6 +107,19 @@ def _begin(
     if context.is_async and step.is_async and not (step.undo or step.limit_key or -number in context.history):
         return OnLoop(call.execute_on_loop)
     return call.execute()
+
+
+def _end_after_crash(context: WorkflowContext, recorded: StoredCheckpoint) -> Any:
+    """Replay an atomic step whose `on_commit()` callbacks were cut off, and record that it ends only now."""
+    result = replayed(recorded)
+    if not context.is_dry_run:
+        _record_end(context, recorded.step, remove_callbacks_mark(recorded.fingerprints))
+    return result
+
+
+def _record_end(context: WorkflowContext, number: int, fingerprints: str | None) -> None:
+    params = {"step": number, "fingerprints": fingerprints}
+    context.commit(Change(context.fence, "update_step_ended", params, recorded_step=number))
 
 
 class RecordedStepCall(StepCall):
@@ -139,7 +164,7 @@ class RecordedStepCall(StepCall):
             yield Commit(self.receipt)
         return result
 
-    async def execute_on_loop(self, on_cancel: Callable[[], None]) -> Any:
+    async def execute_on_loop(self, cancellation: Cancellation) -> Any:
         """Run and record an async step on the event loop, using a thread only for work that may block."""
         context = self.context
         if context.get_gate_wait():
@@ -147,15 +172,15 @@ class RecordedStepCall(StepCall):
             for wait in pass_gate(context):
                 await suspend_or_linger(context, wait)
         self.restart_clock()
-        value, error = await self.attempt_async()
+        value, error = await await_on_step_loop(self.attempt_async)
         # Only a worker's writer takes a checkpoint without blocking.
         if not (
             error is None and context.in_worker and serializer.is_plain(value, context.run.serialization)
         ):
-            return await adrive(context, self.execute((value, error)), on_cancel)
+            return await adrive(context, self.execute((value, error)), cancellation)
         result = self.finish(value, None)
         if self.receipt is not None:
-            await wait_for_commit(self.receipt, on_cancel)
+            await wait_for_commit(self.receipt, cancellation.note)
             context.await_commit(self.receipt)
         return result
 
@@ -418,13 +443,25 @@ class AtomicStepCall(RecordedStepCall):
 
     def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
         context = self.context
+        if context.commit_order is None:
+            return super().write_result(write, value)
+        # Callbacks may be slow, so the results of concurrent calls must not have to wait for them.
+        self._ends_after_hooks = bool(compat.get_commit_hooks(connections[context.using]))
         output = super().write_result(write, value)
-        if context.commit_order is not None:
-            # Callbacks may be slow, so the results of concurrent calls must not have to wait for them.
-            self._ends_after_hooks = bool(compat.get_commit_hooks(connections[context.using]))
-            if not self._ends_after_hooks:
-                context.commit_order.add_joined(context.run.id, self.number, context.using)
+        if self._ends_after_hooks:
+            headers = {"headers": json.dumps(ASYNCIO_HEADERS)}
+            write(Change(context.fence, "update_added_headers", headers, Evidence.NONE))
+        else:
+            context.commit_order.add_joined(context.run.id, self.number, context.using)
         return output
+
+    def build_checkpoint(
+        self, output: str | None, error: str | None, attempts: int, seconds: float
+    ) -> Checkpoint:
+        checkpoint = super().build_checkpoint(output, error, attempts, seconds)
+        if self._ends_after_hooks and error is None:
+            return checkpoint._replace(fingerprints=mark_before_callbacks(checkpoint.fingerprints))
+        return checkpoint
 
     def encode(self, value: Any) -> str:
         try:
@@ -440,7 +477,5 @@ class AtomicStepCall(RecordedStepCall):
         if error is not None:
             return super().finish(None, error)
         if self._ends_after_hooks:
-            context = self.context
-            params = {"step": self.number}
-            context.commit(Change(context.fence, "update_step_ended", params, recorded_step=self.number))
+            _record_end(self.context, self.number, build_owner_mark(self.context) if self.step.undo else None)
         return value

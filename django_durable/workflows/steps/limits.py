@@ -133,7 +133,7 @@ async def await_in_place(key: str, cost: int, step: str, unlimited: dict[str, fl
         # Of the callers on this event loop that wait for one limit, only the first polls the database.
         async with _fronts.setdefault((asyncio.get_running_loop(), key), asyncio.Lock()):
             if time.monotonic() >= unlimited.get(key, -math.inf):
-                limit = await adrive(None, wait_in_place(key, cost, step), lambda: None)
+                limit = await adrive(None, wait_in_place(key, cost, step))
                 if not limit.is_limited:
                     unlimited[key] = time.monotonic() + RECHECK  # Skip the query for this key until then.
 

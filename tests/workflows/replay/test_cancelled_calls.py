@@ -11,7 +11,7 @@ import pytest
 from django_durable import Status, arecv, control, send, step, workflow
 from django_durable.core.record_names import GIVEN_UP
 from django_durable.models import Message, StepOutput
-from django_durable.workflows.runtime import tasks as tasks_module
+from django_durable.workflows.runtime import cancellations
 from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.support.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all
 from tests.testapp.models import Ledger
@@ -120,7 +120,7 @@ def test_a_call_that_timed_out_in_the_first_execution_also_times_out_on_replay(d
 
 
 def test_a_cancelled_step_executes_again_if_the_replay_does_not_cancel_it(die_once, monkeypatch):
-    monkeypatch.setattr(tasks_module, "MARGIN", 0.01)
+    monkeypatch.setattr(cancellations, "MARGIN", 0.01)
 
     @workflow
     async def changed():
@@ -132,7 +132,7 @@ def test_a_cancelled_step_executes_again_if_the_replay_does_not_cancel_it(die_on
 
     run = die_once.then_run(changed.enqueue())
     assert run.result() == 7
-    assert [step.name for step in StepOutput.objects.filter(workflow_id=run.id)] == [patient.name]
+    assert [step.name for step in run.steps()] == [patient.name]
 
 
 def test_a_replay_raises_unexpected_step_if_another_step_replaces_a_cancelled_one(die_once):
@@ -176,7 +176,7 @@ def test_a_message_that_arrives_after_a_recv_was_cancelled_goes_to_the_next_recv
 
 def test_a_run_that_failed_on_an_asyncio_timeout_repeats_the_timed_out_step_when_retried(drain, monkeypatch):
     monkeypatch.setattr(
-        tasks_module, "MARGIN", 3600.0
+        cancellations, "MARGIN", 3600.0
     )  # a call that still counted as given up would time out
 
     @workflow(max_attempts=2)

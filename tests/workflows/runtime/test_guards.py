@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 import linecache
 import re
+import sys
+import time
 
 import pytest
 from asgiref.sync import sync_to_async
@@ -71,56 +73,55 @@ class TestQueries:
         assert not warned("query_in_body", async_body if is_async else body, User.objects.create())
 
 
-async def with_wait_for():
-    await asyncio.wait_for(arecv(), 60)
+async def with_to_thread():
+    await asyncio.to_thread(time.sleep, 0)
 
 
-async def with_timeout():
-    async with asyncio.timeout(60):
-        await arecv()
+async def with_sync_to_async():
+    await sync_to_async(time.sleep)(0)
 
 
-async def with_wait():
-    await asyncio.wait([asyncio.create_task(arecv())], timeout=60)
+async def with_a_connection():
+    server = await asyncio.start_server(lambda reader, writer: writer.close(), "127.0.0.1")
+    async with server:
+        _, writer = await asyncio.open_connection(*server.sockets[0].getsockname())
+        writer.close()
+        await writer.wait_closed()
 
 
-async def with_sleep():
-    listener = asyncio.create_task(arecv())
-    await asyncio.sleep(60)
-    listener.cancel()
+async def with_a_process():
+    process = await asyncio.create_subprocess_exec(sys.executable, "-S", "-c", "")
+    await process.wait()
 
 
-async def with_a_sleeping_task():
-    timer = asyncio.create_task(asyncio.sleep(60))
-    try:
-        await arecv()
-    finally:
-        timer.cancel()
+UNRECORDED_WAITS = [
+    (with_to_thread, "await asyncio.to_thread("),
+    (with_sync_to_async, "await sync_to_async("),
+    (with_a_connection, "_, writer = await asyncio.open_connection("),
+    (with_a_process, "process = await asyncio.create_subprocess_exec("),
+]
 
 
-class TestTimers:
-    @pytest.mark.parametrize(
-        ("body", "line"),
-        [
-            (with_wait_for, "await asyncio.wait_for("),
-            (with_timeout, "await arecv()"),
-            (with_wait, "await asyncio.wait("),
-            (with_sleep, "await asyncio.sleep(60)"),
-            (with_a_sleeping_task, "timer = "),
-        ],
-    )
-    def test_suspending_a_run_with_a_pending_asyncio_timer_logs_a_warning(self, warned, body, line):
-        (found,) = warned("lost_timer", body)
+class TestUnrecordedWaits:
+    @pytest.mark.parametrize(("body", "line"), UNRECORDED_WAITS)
+    def test_a_workflow_function_that_waits_for_the_outside_world_logs_a_warning(self, warned, body, line):
+        (found,) = warned("wait_in_body", body)
         assert found.startswith(line)
 
-    def test_suspending_a_run_logs_no_warning_if_its_asyncio_timers_have_finished(self, warned):
-        async def body():
-            async with asyncio.timeout(60) as limit:
-                await asyncio.sleep(0.001)
-            await asyncio.gather(arecv(timeout=60), asleep(60))
-            return limit.expired()
+    def test_steps_timers_and_queries_do_not_log_this_warning(self, warned):
+        @step
+        async def wait_for_everything():
+            for wait, _ in UNRECORDED_WAITS:
+                await wait()
 
-        assert not warned("lost_timer", body)
+        async def body():
+            async with asyncio.timeout(60):
+                await wait_for_everything()
+                await count_users.acall()
+                await asyncio.sleep(0.001)
+            await User.objects.acount()
+
+        assert not warned("wait_in_body", body)
 
 
 @pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")

@@ -1,0 +1,17 @@
+-- Record asyncio timers that fire, or that are pending when their run is suspended, and keep older workers from the run.
+--   indexes    durable_step_output_pkey, durable_workflow_status_pkey
+--   locks      the rows it writes
+--   returns    the run's id
+WITH {{own_run}}, recorded AS (
+    INSERT INTO durable_step_output (
+        workflow_id, step, name, output, serialization, key, attempts, started_at, completed_at
+    )
+    SELECT owned.id, given.step, %(name)s, given.output, 'json', given.key, 1, clock_timestamp(), clock_timestamp()
+    FROM owned, unnest(%(steps)s::int[], %(keys)s::text[], %(outputs)s::text[]) AS given (step, key, output)
+    ON CONFLICT (workflow_id, step) DO UPDATE SET output = excluded.output, completed_at = excluded.completed_at
+), marked AS (
+    UPDATE durable_workflow_status AS w
+    SET headers = {{added_headers}}
+    WHERE w.id = (SELECT owned.id FROM owned) AND w.headers <> {{added_headers}}
+)
+SELECT owned.id FROM owned

@@ -1,0 +1,298 @@
+"""Resumes the asyncio tasks of a workflow in the same order in every execution.
+
+Whatever resumes a task is recorded: the result of a call, the end of its cancellation, or a timer. The
+workflow function receives these one at a time, in the recorded order, and has finished reacting to each
+before it gets the next. That holds for its first execution too.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections import deque
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from contextvars import Context
+from dataclasses import dataclass, field
+from heapq import heappop, heappush
+from typing import Any
+
+from django_durable.core.record_names import CURSOR, ENQUEUE, SLEEP, TIMERS
+from django_durable.runs.checkpoints import StoredCheckpoint, is_before_callbacks
+from django_durable.workflows.replay.commit_order import CommitOrder
+from django_durable.workflows.replay.numbering import current_task
+from django_durable.workflows.replay.timers import SKIP_AFTER, AsyncExecution, Timers
+from django_durable.workflows.replay.wake_order import WakeOrder
+
+# After this many loop iterations, a workflow function counts as idle even if it is still busy. It may be
+# waiting for the next result in a loop around asyncio.sleep(0).
+MAX_ITERATIONS = 1000
+NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
+
+# A replayed result is ordered by its index in the history. These are the orders of other waiters.
+AT_ONCE = -1  # a result of a workflow with only one task
+UNRECORDED = 1 << 62  # a result of this execution
+LEAVING = UNRECORDED + 1  # a wait that may suspend the run once all results are delivered
+
+OnCancel = Callable[[asyncio.CancelledError], None]
+
+
+@dataclass(slots=True, order=True)
+class Waiter:
+    """An asyncio task that is waiting for its turn."""
+
+    order: int
+    position: int  # in the `CommitOrder`
+    has_turn: bool = field(default=False, compare=False)
+    has_left: bool = field(default=False, compare=False)
+    _woken: asyncio.Future[None] | None = field(default=None, compare=False)
+
+    async def wait(self, on_cancel: OnCancel | None) -> None:
+        """Wait for the turn. If `on_cancel` is given and returns, keep waiting despite a cancellation."""
+        try:
+            while not self.has_turn:
+                self._woken = asyncio.get_running_loop().create_future()
+                try:
+                    await self._woken
+                except asyncio.CancelledError as cancel:
+                    if on_cancel is None:
+                        raise
+                    on_cancel(cancel)
+        finally:
+            self.has_left = True
+
+    def release(self) -> None:
+        self.has_turn = True
+        if self._woken is not None and not self._woken.done():
+            self._woken.set_result(None)
+
+
+class ResultOrder:
+    """Delivers results and timers to an async workflow in their recorded order. Use it only on the loop."""
+
+    def __init__(self, context: AsyncExecution) -> None:
+        ended = sorted(filter(_has_ended, context.history.values()), key=_get_time)
+        self._indexes = {row.step: index for index, row in enumerate(ended)}
+        self._starts = {row.step for row in ended if row.name == ENQUEUE and row.error is None}
+        self._undelivered = dict.fromkeys(range(len(ended)))  # in order
+        self._numbering = context.numbering
+        self._waiters: list[Waiter] = []  # a heap
+        self._after_replay: deque[Waiter] = deque()
+        self._loading: dict[asyncio.Task[Any] | None, int] = {}  # the index that each task is replaying
+        self._to_cancel: set[int] = set()  # the indexes of calls that the workflow has yet to cancel again
+        self._timer_position: int | None = None  # the position of the timers that are due
+        self._is_scheduled = False
+        self._skip_timer: asyncio.TimerHandle | None = None
+        self._own_context = Context()  # The callbacks of this class don't count as the workflow's.
+        self.callbacks = 0  # how many callbacks the event loop has scheduled for the workflow function
+        self.commits = CommitOrder()  # for the results that this execution records
+        self.timers = Timers(context, self.schedule)
+        self.wake_order = WakeOrder(context, self.timers, self.schedule)
+
+    def has(self, number: int) -> bool:
+        """Return whether the history shows that the call with this step number has ended."""
+        return number in self._indexes
+
+    def take_index(self, numbers: Sequence[int]) -> int:
+        """Return the position at which a call's result is delivered in a replay, or UNRECORDED."""
+        if len(numbers) == 1:
+            return self._indexes.get(numbers[0], UNRECORDED)
+        # A call such as gather() has several step numbers, and the last to finish gives its position.
+        indexes = sorted(self._indexes[number] for number in numbers if number in self._indexes)
+        only_started = bool(numbers) and numbers[0] in self._starts and numbers[1] not in self._indexes
+        own = UNRECORDED if only_started or not indexes else indexes.pop()
+        for index in indexes:
+            self._undelivered.pop(index, None)  # Later results must not wait for the call's other steps.
+        return own
+
+    @property
+    def is_replaying(self) -> bool:
+        """Whether the workflow is still waiting to receive a replayed result or timer."""
+        has_waiter = bool(self._waiters) and self._waiters[0].order < UNRECORDED
+        return has_waiter or bool(self._loading or self._to_cancel) or self.timers.has_turn
+
+    @property
+    def takes_turns(self) -> bool:
+        """Whether anything else could resume the workflow function before the result of its current call."""
+        return self._numbering.is_concurrent or self._is_scheduled or self.timers.has_turn
+
+    @contextmanager
+    def loading(self, index: int) -> Iterator[None]:
+        """Hold back all later results while the block loads the one at position `index`."""
+        task = current_task()
+        self._loading[task] = index
+        try:
+            yield
+        except BaseException:
+            self._drop(index)
+            raise
+        finally:
+            del self._loading[task]
+
+    @contextmanager
+    def expecting_cancel(self, index: int) -> Iterator[None]:
+        """Hold back all later results while the block waits for the workflow to cancel a call again."""
+        self._to_cancel.add(index)
+        try:
+            yield
+        finally:
+            self._to_cancel.remove(index)
+        self._drop(index)  # The call wasn't cancelled.
+
+    @contextmanager
+    def executing(self, numbers: Sequence[int]) -> Iterator[None]:
+        """Keep later results from overtaking that of the new call with these step numbers."""
+        self.commits.begin_call(current_task(), numbers)
+        try:
+            yield
+        finally:
+            self.commits.end_call(numbers)
+            self.let_others_pass()
+
+    def let_others_pass(self) -> None:
+        """Stop holding back later results for what the current task has recorded so far."""
+        self.commits.take_position(current_task())
+        if self._waiters and self._skip_timer is None:  # A running timer schedules the delivery itself.
+            self.schedule()
+
+    async def wait_for_turn(self, number: int, index: int, on_cancel: OnCancel) -> None:
+        """Wait until the call whose first step number is `number` may return to the workflow function."""
+        if self.takes_turns:
+            try:
+                await self._wait(index if self._numbering.is_concurrent else AT_ONCE, on_cancel)
+            except BaseException:
+                self._drop(index)
+                raise
+        self.note_delivery(number, index)
+
+    def note_delivery(self, number: int, index: int) -> None:
+        self._undelivered.pop(index, None)
+        self.timers.follow(number)
+
+    async def wait_for_results(self) -> None:
+        """Wait until the workflow function has received all the results that are ready."""
+        if self.takes_turns:
+            await self._wait(LEAVING, None)
+
+    async def wait_for_replay(self, on_cancel: OnCancel | None = None) -> bool:
+        """Wait until all recorded results are delivered, and return True.
+
+        Return False if the replay can't continue before the caller does. See `_resolve_stall()`.
+        """
+        if self._undelivered or self.timers.has_turn:
+            waiter = Waiter(UNRECORDED, 0)
+            self._after_replay.append(waiter)
+            self.schedule()
+            await waiter.wait(on_cancel)
+        return not self._undelivered
+
+    def call_when_idle(self, callback: Callable[[], None], iterations: int = MAX_ITERATIONS) -> None:
+        """Call `callback` after a loop iteration in which the workflow function has scheduled nothing."""
+        arguments = callback, self.callbacks, iterations
+        asyncio.get_running_loop().call_soon(self._call_if_idle, *arguments, context=self._own_context)
+
+    def _call_if_idle(self, callback: Callable[[], None], callbacks: int, iterations: int) -> None:
+        if callbacks == self.callbacks or not iterations:
+            callback()
+        else:
+            self.call_when_idle(callback, iterations - 1)
+
+    def schedule(self) -> None:
+        """Deliver the next result or timer as soon as the workflow function is idle."""
+        if self._skip_timer is not None:
+            self._skip_timer.cancel()
+            self._skip_timer = None
+        if not self._is_scheduled:
+            self._is_scheduled = True
+            self.call_when_idle(self._deliver_next)
+
+    async def _wait(self, order: int, on_cancel: OnCancel | None) -> None:
+        waiter = Waiter(order, self.commits.take_position(current_task()))
+        heappush(self._waiters, waiter)
+        self.schedule()
+        await waiter.wait(on_cancel)
+
+    def _drop(self, index: int) -> None:
+        """Stop waiting for a recorded result that the workflow function won't receive."""
+        self._undelivered.pop(index, None)
+        self.schedule()
+
+    def _deliver_next(self) -> None:
+        self._is_scheduled = False
+        if self.timers.has_turn:
+            self.timers.fire_next()
+            return
+        while self._waiters and self._waiters[0].has_left:
+            heappop(self._waiters)
+        turn = min([next(iter(self._undelivered), UNRECORDED), *self._loading.values()])
+        if self._waiters and self._waiters[0].order <= min(turn, UNRECORDED - 1):
+            self._release([heappop(self._waiters)])
+        elif turn == UNRECORDED:
+            self._deliver_new()
+        elif turn not in self._loading.values():  # Otherwise that result schedules the next delivery.
+            self._resolve_stall(turn)
+
+    def _deliver_new(self) -> None:
+        """Deliver whatever comes next now that the replay is complete."""
+        first = self._waiters[0] if self._waiters else None
+        if not self.timers.has_due():
+            self._timer_position = None
+        elif self._timer_position is None:
+            self._timer_position = self.commits.take_position(None)
+        is_result = first is not None and first.order == UNRECORDED
+        if self._after_replay:
+            self._release([self._after_replay.popleft() for _ in range(len(self._after_replay))])
+        elif first is not None and is_result and self._is_next(first):
+            self._release([heappop(self._waiters)])
+        elif self._timer_position is not None:
+            self._timer_position = None
+            self.timers.record_due()
+        elif not is_result:  # Otherwise an earlier result schedules the next delivery when it arrives.
+            has_advanced = self.wake_order.advance()
+            if self._waiters and not has_advanced:
+                self._release([heappop(self._waiters) for _ in range(len(self._waiters))])
+
+    def _is_next(self, waiter: Waiter) -> bool:
+        is_before_timers = self._timer_position is None or waiter.position < self._timer_position
+        return is_before_timers and not self.commits.has_earlier(waiter.position)
+
+    def _resolve_stall(self, turn: int) -> None:
+        """Keep a replay going although the workflow function is idle and hasn't made its next recorded call.
+
+        This doesn't happen in an exact replay. The code may have changed, or be waiting for a shared lock.
+        And before version 0.7.0, histories had no timers, and lacked the ends of some waits.
+        """
+        if self._after_replay:
+            self._release([self._after_replay.popleft()])
+        elif self.timers.has_due(is_stalled=True):
+            self.timers.record_due(is_stalled=True)
+        elif self._waiters and turn not in self._to_cancel:
+            self._skip_timer = asyncio.get_running_loop().call_later(SKIP_AFTER, self._skip_missing_calls)
+
+    def _skip_missing_calls(self) -> None:
+        self._skip_timer = None
+        # The calls after one that is being replayed may be waiting for its result.
+        end = min([self._waiters[0].order, *self._loading.values(), *self._to_cancel])
+        self._undelivered = dict.fromkeys(index for index in self._undelivered if index >= end)
+        self.schedule()
+
+    def _release(self, waiters: Sequence[Waiter]) -> None:
+        for waiter in waiters:
+            waiter.release()
+        self.schedule()
+
+
+def _get_time(row: StoredCheckpoint) -> tuple[float, int]:
+    return row.completed_at, row.step
+
+
+def _has_ended(row: StoredCheckpoint) -> bool:
+    """Return whether the recorded call has ended.
+
+    A sleep is recorded at its start, and an atomic step before its `on_commit()` callbacks. If the workflow
+    has several tasks, their records are updated at their ends.
+    """
+    if row.step < 0 or row.name in TIMERS or row.name.startswith(CURSOR):
+        return False
+    if row.name == SLEEP:
+        return row.completed_at >= float(row.output or 0) - NEAR
+    return not is_before_callbacks(row)

@@ -1,0 +1,305 @@
+"""Records the asyncio timers of a workflow function, such as those of `asyncio.sleep()` and `timeout()`.
+
+A timer is recorded when it fires, together with the call whose result the workflow had received last. A
+replay fires it right after that result, without waiting. A pending timer is recorded only if the run is
+suspended, so that it keeps its deadline.
+
+Timers take no step numbers, so they change neither the ids of children nor idempotency keys. A timer is
+identified by its position between two durable calls of its asyncio task.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import math
+import time
+from collections import Counter, defaultdict, deque
+from collections.abc import Callable, Coroutine, Iterable, Sequence
+from contextvars import Context
+from typing import Any, ClassVar, NamedTuple, Protocol
+from weakref import proxy
+
+from django_durable import compat
+from django_durable.core.formats import ASYNCIO_HEADERS
+from django_durable.core.record_names import ASYNCIO_TIMER
+from django_durable.core.run import Run
+from django_durable.database.statements import plain_array, text_array
+from django_durable.runs.checkpoints import StoredCheckpoint
+from django_durable.runs.writes import Change
+from django_durable.workflows.replay.branches import Branches
+from django_durable.workflows.replay.numbering import Numbering, TaskScope, current_task
+
+# The records of timers count down from this step number, far from those of failed attempts.
+FIRST_TIMER = -(1 << 29)
+SKIP_AFTER = 0.1  # seconds for which a replay waits for a recorded call or timer that the code hasn't reached
+
+
+class AsyncExecution(Protocol):
+    """The attributes of `WorkflowContext` that are needed to resume an async workflow in the right order."""
+
+    is_dry_run: ClassVar[bool]
+    run: Run
+    using: str
+    history: dict[int, StoredCheckpoint]
+    timer_records: Sequence[StoredCheckpoint]
+    calls: int
+    in_worker: bool
+
+    @property
+    def numbering(self) -> Numbering: ...
+    @property
+    def branches(self) -> Branches: ...
+    @property
+    def is_ending(self) -> bool: ...
+    @property
+    def is_plain_task(self) -> bool: ...
+
+    def estimate_time(self) -> float: ...
+    def start_background(self, work: Coroutine[Any, Any, None]) -> None: ...
+    async def commit_from_loop(self, change: Change) -> None: ...
+
+
+class TimerRecord(NamedTuple):
+    """What a run's history says about a timer. All fields but `step` are stored as the record's output."""
+
+    step: int
+    until: float  # the deadline, as a Unix time
+    call: int  # the highest step number that had been taken. A rewind to it deletes this record.
+    after: int | None = None  # the call that the timer fired after, 0 for none, or None while it is pending
+    position: int = 0  # how many timers had fired before it
+
+    def dumps(self) -> str:
+        fields = self._asdict()
+        del fields["step"]
+        return json.dumps(fields)
+
+
+class Timer(asyncio.TimerHandle):
+    """A timer of a workflow function. When it is due, it waits for its turn before it fires."""
+
+    def __init__(
+        self, timers: Timers, scope: TaskScope, when: float, callback: Callable[[], object], context: Context
+    ) -> None:
+        self.loop = asyncio.get_running_loop()
+        super().__init__(when, callback, (), self.loop, context)
+        self.scope = scope
+        self.task = current_task()
+        self.key = ""
+        self.delay = when - self.loop.time()
+        self.deadline = when  # on the loop's clock
+        self._timers = timers
+        self._work = callback, context
+        self._alarm: asyncio.TimerHandle | None = None
+
+    def set_alarm(self, deadline: float) -> None:
+        self.deadline = deadline
+        self._alarm = self.loop.call_at(deadline, self._timers.note_due, self, context=Context())
+
+    def fire(self) -> None:
+        self._stop()
+        callback, context = self._work
+        self.loop.call_soon(lambda: self.cancelled() or callback(), context=context)
+
+    def cancel(self) -> None:
+        super().cancel()
+        self._stop()
+
+    def _stop(self) -> None:
+        if self._alarm is not None:
+            self._alarm.cancel()
+            self._alarm = None
+            self._timers.remove(self)
+
+
+class Timers:
+    """The timers of one execution of an async workflow. `schedule()` asks `ResultOrder` for a turn."""
+
+    def __init__(self, context: AsyncExecution, schedule: Callable[[], None]) -> None:
+        self._context: AsyncExecution = proxy(context)  # A cycle would keep the history in memory.
+        self._schedule = schedule
+        self._records = {
+            row.key or "": TimerRecord(row.step, **json.loads(row.output or "{}"))
+            for row in context.timer_records
+        }
+        self._lowest_step = min((row.step for row in context.timer_records), default=FIRST_TIMER + 1)
+        fired = sorted((each.position, key) for key, each in self._records.items() if each.after is not None)
+        self._count = fired[-1][0] + 1 if fired else 0
+        self._following: dict[int | None, list[str]] = defaultdict(list)  # the keys that fired after a call
+        for _, key in fired:
+            self._following[self._records[key].after].append(key)
+        self._started: Counter[str] = Counter()  # how many timers were started at each position
+        # All of the following refer to timers by their keys.
+        self.pending: dict[str, Timer] = {}
+        self.overdue: dict[str, float] = {}  # those that expired before this execution, with their deadlines
+        self._due: dict[str, Timer] = {}
+        self._next = deque(self._following.pop(0, ()))  # those that fire before any further result
+        self._skipped: set[str] = set()  # those whose turn came before they were started
+        self._ended: dict[str, int] = {}  # for recorded timers, the number of calls at their end
+        self._skip_timer: asyncio.TimerHandle | None = None
+        self._is_recording = False
+        self._last_call = 0  # the step number of the last result that the workflow has received
+        self.last_result_at = time.monotonic()
+
+    @property
+    def has_turn(self) -> bool:
+        """Whether a timer must fire before the workflow function receives another result."""
+        return bool(self._next)
+
+    def start(self, scope: TaskScope, when: float, callback: Callable[[], object], context: Context) -> Timer:
+        """Start a timer that calls `callback` in `context`. `when` is a time on the event loop's clock."""
+        timer = Timer(self, scope, when, callback, context)
+        key = timer.key = self._build_key(scope, "sleep" if compat.ends_sleep(callback) else "timer")
+        self.pending[key] = timer
+        record = self._records.get(key)
+        if record is None:
+            timer.set_alarm(when)
+            return timer
+        seconds_left = record.until - self._context.estimate_time()
+        # An overdue timer needs its alarm only if the replay stalls.
+        timer.set_alarm(timer.loop.time() + seconds_left if seconds_left > 0 else when)
+        if seconds_left <= 0 and not self._context.is_dry_run:
+            self.overdue[key] = record.until
+        if key in self._skipped:
+            self._next.append(key)
+        self._schedule()
+        return timer
+
+    def _build_key(self, scope: TaskScope, kind: str) -> str:
+        branch = scope.get_own_branch()
+        position = f"{branch.build_key(branch.calls)}/{kind}"
+        self._started[position] += 1
+        return f"{position}.{self._started[position]}"
+
+    def remove(self, timer: Timer) -> None:
+        """Forget a timer that has fired or been cancelled."""
+        del self.pending[timer.key]
+        self.overdue.pop(timer.key, None)
+        self._due.pop(timer.key, None)
+        if timer.key in self._records:
+            self._ended[timer.key] = self._context.calls
+
+    def follow(self, number: int) -> None:
+        """Note that the workflow has received the result of this call, and line up the timers after it."""
+        self._last_call = number
+        self.last_result_at = time.monotonic()
+        self._next.extend(self._following.pop(number, ()))
+        if self._next or self._due or self.overdue:
+            self._schedule()
+
+    def note_due(self, timer: Timer) -> None:
+        if self._context.is_ending or self._context.is_plain_task:
+            timer.fire()
+        else:
+            self._due[timer.key] = timer
+            self._schedule()
+
+    def expire_overdue(self, key: str) -> None:
+        """Make an overdue timer due. `WakeOrder` calls this once all earlier waits have ended."""
+        del self.overdue[key]
+        self.note_due(self.pending[key])
+
+    def has_due(self, *, is_stalled: bool = False) -> bool:
+        return any(is_stalled or key not in self.overdue for key in self._due)
+
+    def record_due(self, *, is_stalled: bool = False) -> None:
+        """Record that the due timers fire after the last result, and give them the next turns."""
+        context = self._context
+        keys = []
+        for key, timer in list(self._due.items()):
+            if key in self.overdue and not is_stalled:
+                continue
+            del self._due[key]
+            if context.branches.is_at_gate_within(timer.scope):
+                # A pause or a shutdown must not make a step time out, so the timer starts over.
+                timer.set_alarm(timer.loop.time() + timer.delay)
+                continue
+            self._set_record(key, context.estimate_time(), after=self._last_call)
+            keys.append(key)
+        self._next.extend(keys)
+        if keys and not (context.is_dry_run or context.is_ending):
+            # Outside a worker, the write may have to wait for the very step that the timer is to cancel.
+            # It still comes before all later writes, because they use the same thread.
+            self._is_recording = context.in_worker
+            context.start_background(self._commit(self._build_change(keys)))
+        self._schedule()
+
+    async def _commit(self, change: Change) -> None:
+        try:
+            await self._context.commit_from_loop(change)
+        finally:
+            self._is_recording = False
+            self._schedule()
+
+    def fire_next(self) -> None:
+        """Fire the timer whose turn it is, once its record is committed."""
+        if self._is_recording:
+            return
+        if self._skip_timer is not None:
+            self._skip_timer.cancel()
+        key = self._next[0]
+        if key not in self.pending and key not in self._ended:
+            self._skip_timer = asyncio.get_running_loop().call_later(SKIP_AFTER, self._skip_missing)
+            return
+        self._next.popleft()
+        if key in self.pending:
+            self.pending[key].fire()
+        self._schedule()
+
+    def _skip_missing(self) -> None:
+        """Skip the recorded timers that the code no longer starts, as after a change."""
+        while self._next and self._next[0] not in self.pending:
+            self._skipped.add(self._next.popleft())
+        self._schedule()
+
+    def close(self) -> None:
+        """Stop holding back timers, because the workflow function has ended. Its tasks may need them."""
+        for timer in list(self._due.values()):
+            timer.fire()
+
+    def count_seconds_left(self) -> float:
+        """Return the time until the next pending timer is due, which is infinite if there is none."""
+        if self._next or self.overdue:
+            return 0.0
+        deadline = min((timer.deadline for timer in self.pending.values()), default=math.inf)
+        return deadline - asyncio.get_running_loop().time()
+
+    def list_deadlines(self) -> dict[str, float]:
+        """Return the monotonic time at which each pending timer is due, by key."""
+        offset = time.monotonic() - asyncio.get_running_loop().time()
+        return {key: timer.deadline + offset for key, timer in self.pending.items()}
+
+    def record_pending(self, deadlines: dict[str, float], now: float) -> tuple[float, Change | None]:
+        """Return the Unix time of the first of these deadlines, and a write that stores those that are new.
+
+        `deadlines` comes from `list_deadlines()`, and `now` is the database's current time.
+        """
+        keys = [key for key in deadlines if key not in self._records]
+        for key in keys:
+            self._set_record(key, now + deadlines[key] - time.monotonic(), after=None)
+        first = min(self._records[key].until for key in deadlines)
+        return first, self._build_change(keys) if keys else None
+
+    def list_ended_since(self, calls: int) -> list[int]:
+        """Return the step numbers, without signs, of the timers that ended after this many calls or later."""
+        return [-self._records[key].step for key, ended_at in self._ended.items() if ended_at >= calls]
+
+    def _set_record(self, key: str, until: float, *, after: int | None) -> None:
+        if key in self._records:
+            step = self._records[key].step
+        else:
+            self._lowest_step -= 1
+            step = self._lowest_step
+        self._records[key] = TimerRecord(step, until, self._context.numbering.highest, after, self._count)
+        self._count += after is not None
+
+    def _build_change(self, keys: Iterable[str]) -> Change:
+        records = {key: self._records[key] for key in keys}
+        params = {
+            "name": ASYNCIO_TIMER,
+            "keys": text_array(records),
+            "steps": plain_array([record.step for record in records.values()]),
+            "outputs": text_array(record.dumps() for record in records.values()),
+            "headers": json.dumps(ASYNCIO_HEADERS),
+        }
+        return Change(self._context.run.fence, "insert_timers", params)

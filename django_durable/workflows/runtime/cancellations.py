@@ -1,0 +1,167 @@
+"""Decides what happens when an async workflow cancels one of its durable calls, and records it.
+
+A call that has already recorded its result, such as a committed step, returns that result. The cancellation
+is then raised at the task's next await. Any other call is recorded as cancelled. So is every wait, which has
+no effect to lose. A replay expects the workflow to cancel the same calls.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import time
+from typing import Any, NamedTuple
+
+from django_durable.core.record_names import GIVEN_UP
+from django_durable.payloads import serializer
+from django_durable.runs.checkpoints import StepNumber
+from django_durable.runs.writes import Change
+from django_durable.workflows.replay.result_order import UNRECORDED
+from django_durable.workflows.replay.wake_order import Awaited
+from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.runtime.tasks import MARGIN, WorkflowTask
+from django_durable.workflows.runtime.threads import await_uncancellable
+
+
+class AsyncCall(NamedTuple):
+    """A durable call of an async workflow."""
+
+    title: str
+    numbers: list[StepNumber]
+    order: int  # its index among the recorded calls, by time of completion
+    awaited: Awaited | None  # None unless the call is a wait, such as recv()
+
+    @property
+    def number(self) -> StepNumber:
+        """The first step number that the call took, which identifies it."""
+        return self.numbers[0]
+
+
+class Cancellation:
+    """Remembers that the task which awaits a durable call was cancelled while the call couldn't stop."""
+
+    error: asyncio.CancelledError | None = None
+
+    def note(self, error: asyncio.CancelledError) -> None:
+        self.error = error
+
+    def check(self) -> None:
+        if self.error is not None:
+            raise self.error
+
+
+class CallCancellation(Cancellation):
+    """Tracks the cancellation of one durable call of an async workflow."""
+
+    has_result = False  # whether the call's result stands, even if the task is cancelled
+
+    def __init__(self, context: WorkflowContext, call: AsyncCall) -> None:
+        task = asyncio.current_task()
+        assert task is not None, "a call is awaited"
+        self._context = context
+        self._call = call
+        self._task = task
+        self._requests = task.cancelling()  # Requests from before the call have been raised already.
+        self._earlier = task.cancellation if isinstance(task, WorkflowTask) else None
+        postponed = context.branches.postponed.pop(task, None)
+        if postponed is not None and self._requests > postponed[1]:
+            self.error, self._requests = postponed
+
+    def note(self, error: asyncio.CancelledError) -> None:
+        self.error = error
+        if not self.has_result:  # Keep a step that is still running from recording its result.
+            self._context.given_up.setdefault(self._call.number, self._context.calls)
+
+    def note_unless_ending(self, error: asyncio.CancelledError) -> None:
+        if self._context.is_ending:
+            raise error
+        self.note(error)
+
+    def note_in_line(self, error: asyncio.CancelledError) -> None:
+        """Handle a cancellation that arrives while the call's result is waiting for its turn."""
+        if not self.has_result:
+            raise error
+        self.note_unless_ending(error)
+
+    def keep_result(self) -> None:
+        """Note that the call has recorded its result. If the call is a wait, a cancellation still wins."""
+        if self._call.awaited is not None:
+            self.check()
+            return
+        self.has_result = True
+        self._context.given_up.pop(self._call.number, None)
+        if self._context.is_ending:
+            self.check()
+
+    def postpone(self) -> None:
+        """If the task was cancelled during a call that returns, cancel it again at its next await."""
+        task = self._task
+        error = self.error
+        if error is None and isinstance(task, WorkflowTask) and task.cancellation is not self._earlier:
+            error = task.cancellation  # An async step has caught it. A replay can't tell the difference.
+        if error is not None:
+            self._context.branches.postponed[task] = error, self._requests
+            task.get_loop().call_soon(self._cancel_again)
+
+    def _cancel_again(self) -> None:
+        task = self._task
+        postponed = self._context.branches.postponed.pop(task, None)
+        # An asyncio.timeout() block that has ended in the meantime has withdrawn its request.
+        if postponed is not None and task.cancelling() > postponed[1] and not task.done():
+            task.uncancel()
+            task.cancel(*postponed[0].args[:1])
+
+    async def give_up(self, error: asyncio.CancelledError) -> None:
+        """Record that the workflow has cancelled the call, and wait until it is the call's turn to raise."""
+        context = self._context
+        call = self._call
+        deliveries = context.deliveries
+        if self.has_result:  # The execution is ending.
+            return
+        self.note(error)
+        # If the CancelledError makes the run fail, a retry treats this call as the failed step.
+        context.record_failure(error, (call.number,))
+        if context.is_ending:
+            return
+        if context.was_given_up(call.number):
+            await deliveries.wait_for_turn(call.number, call.order, self.note_unless_ending)
+            return
+        is_complete = await deliveries.wait_for_replay(self.note_unless_ending)
+        if is_complete and not (context.is_ending or context.is_dry_run):
+            with context.executing(call.numbers):
+                await await_uncancellable(context.commit_from_loop(self._build_record()), self.note)
+                await deliveries.wait_for_turn(call.number, UNRECORDED, self.note_unless_ending)
+
+    def _build_record(self) -> Change:
+        call = self._call
+        seconds = time.monotonic() - self._context.began
+        return self._build_change(
+            "insert_cancelled_call",
+            output=json.dumps({"call": call.title, "seconds": round(seconds, 3)}),
+            error=serializer.encode_error(asyncio.CancelledError(f"the workflow cancelled {call.title}")),
+            seconds=seconds,
+            key=call.number.key,
+            is_wait=call.awaited is not None,
+        )._replace(recorded_step=call.number)
+
+    async def expect(self) -> None:
+        """Replay a cancelled call by waiting for the workflow to cancel it again.
+
+        If that doesn't happen, as after a change of the code, delete its record so that it can be executed.
+        """
+        context = self._context
+        call = self._call
+        recorded = json.loads(context.history[call.number].output or "{}")
+        if recorded["call"] != call.title:
+            context.fit.reject_call(call.number, recorded["call"], call.title)
+        self.check()
+        with context.deliveries.expecting_cancel(call.order):
+            # Before version 0.7.0, timers weren't recorded, so one may take as long as it did originally.
+            await asyncio.sleep(max(recorded["seconds"] - (time.monotonic() - context.began), 0) + MARGIN)
+        context.check_live_call(call.number, GIVEN_UP)
+        deletion = self._build_change("delete_cancelled_call")
+        await await_uncancellable(context.commit_from_loop(deletion), self.note)
+        context.history.pop(call.number)
+
+    def _build_change(self, statement: str, **values: Any) -> Change:
+        return Change(self._context.fence, statement, {"step": self._call.number, "name": GIVEN_UP, **values})

@@ -1,0 +1,158 @@
+"""The event loop on which async workflows run. It reports what their functions ask of it.
+
+It hands their timers to the run, counts their callbacks so that the run knows when a function is idle, and
+warns if they use the network or a thread. For steps and all other code, it is an ordinary loop.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from collections.abc import Awaitable, Callable, Coroutine
+from concurrent.futures import Future
+from contextlib import suppress
+from contextvars import Context, copy_context
+from functools import partial
+from typing import Any, TypeVar, TypeVarTuple
+
+from asgiref.sync import async_to_sync
+
+from django_durable import compat
+from django_durable.workflows.replay.branches import OrderedFuture
+from django_durable.workflows.replay.numbering import scope_here
+from django_durable.workflows.runtime import guards
+from django_durable.workflows.runtime.context import function_here
+from django_durable.workflows.runtime.tasks import CountingTaskFactory
+from django_durable.workflows.runtime.threads import TrackedThreads, wait_uncancellable
+
+R = TypeVar("R")
+Ts = TypeVarTuple("Ts")
+
+
+class WorkflowLoop(asyncio.SelectorEventLoop):
+    """An event loop for async workflows and their steps."""
+
+    step_loop: asyncio.AbstractEventLoop | None = None  # the loop for async steps, if it isn't this one
+    _has_ended = False
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.set_task_factory(CountingTaskFactory())
+
+    def serve(self) -> None:
+        """Run the loop on this thread until `end()` is called. Then cancel its tasks, and close it."""
+        with asyncio.Runner(loop_factory=lambda: self):
+            asyncio.set_event_loop(self)
+            while not self._has_ended:  # A run may stop the loop too.
+                # asyncio stops the loop when a task raises one of these exceptions. The code that awaits the
+                # task receives the exception too, so the loop can continue.
+                with suppress(SystemExit, KeyboardInterrupt):
+                    self.run_forever()
+
+    def end(self) -> None:
+        """Make `serve()` return. Call this only on the loop."""
+        self._has_ended = True
+        self.stop()
+
+    def call_soon(
+        self, callback: Callable[[*Ts], object], *args: *Ts, context: Context | None = None
+    ) -> asyncio.Handle:
+        run = function_here.get() or (None if context is None else context.get(function_here))
+        if run is not None:
+            run.deliveries.callbacks += 1
+        return super().call_soon(callback, *args, context=context)
+
+    def call_at(
+        self, when: float, callback: Callable[[*Ts], object], *args: *Ts, context: Context | None = None
+    ) -> asyncio.TimerHandle:
+        run = function_here.get() if context is None else context.get(function_here)
+        scope = scope_here.get()
+        if run is None or scope is None or run.is_ending:
+            return super().call_at(when, callback, *args, context=context)
+        context = copy_context() if context is None else context
+        return run.deliveries.timers.start(scope, when, partial(callback, *args), context)
+
+    def create_future(self) -> asyncio.Future[Any]:
+        scope = None if function_here.get() is None else scope_here.get()
+        if scope is None:
+            return super().create_future()
+        return OrderedFuture(scope.get_own_branch().name_future(), loop=self)
+
+    def run_in_executor(self, *args: Any) -> asyncio.Future[Any]:  # type: ignore[override]
+        guards.warn_about_thread()
+        return super().run_in_executor(*args)
+
+    def add_reader(self, *args: Any) -> None:  # type: ignore[override]
+        guards.warn_about_input()
+        super().add_reader(*args)
+
+    async def sock_connect(self, sock: Any, address: Any) -> None:
+        guards.warn_about_input()
+        await super().sock_connect(sock, address)
+
+    async def subprocess_exec(self, *args: Any, **options: Any) -> Any:
+        guards.warn_about_input()
+        return await super().subprocess_exec(*args, **options)
+
+    async def subprocess_shell(self, *args: Any, **options: Any) -> Any:
+        guards.warn_about_input()
+        return await super().subprocess_shell(*args, **options)
+
+
+def call_on_new_loop(function: Callable[[], Coroutine[Any, Any, R]]) -> R:
+    """Call an async function on a temporary `WorkflowLoop`, and execute its queries on the calling thread.
+
+    This is for code outside a worker, such as `drain()`. If an async test is waiting for the caller, async
+    steps run on the test's loop, because its clients may be bound to it.
+    """
+    loop = WorkflowLoop()
+    loop.set_default_executor(TrackedThreads())
+    loop.step_loop = _find_step_loop()
+    thread = threading.Thread(target=loop.serve, name="durable-event-loop", daemon=True)
+    thread.start()
+    try:
+        with compat.awaiting_on(loop):
+            return async_to_sync(_await_and_clean_up)(function)
+    finally:
+        loop.call_soon_threadsafe(loop.end)
+        thread.join()
+
+
+def _find_step_loop() -> asyncio.AbstractEventLoop | None:
+    loop = compat.get_waiting_loop()
+    return loop.step_loop if isinstance(loop, WorkflowLoop) else loop
+
+
+async def _await_and_clean_up(function: Callable[[], Coroutine[Any, Any, R]]) -> R:
+    try:
+        return await function()
+    finally:  # The remaining tasks may need the calling thread to clean up.
+        others = asyncio.all_tasks() - {asyncio.current_task()}
+        for task in others:
+            task.cancel()
+        await wait_uncancellable(others)
+
+
+def await_on_step_loop(attempt: Callable[[], Coroutine[Any, Any, R]]) -> Awaitable[R]:
+    """Call an attempt of an async step on the loop that is meant for it. See `call_on_new_loop()`."""
+    step_loop = getattr(asyncio.get_running_loop(), "step_loop", None)
+    return attempt() if step_loop is None else _await_on(step_loop, attempt)
+
+
+async def _await_on(loop: asyncio.AbstractEventLoop, attempt: Callable[[], Coroutine[Any, Any, R]]) -> R:
+    started: Future[asyncio.Task[R]] = Future()
+    ended: Future[None] = Future()
+
+    def start() -> None:
+        compat.adopt_locals()
+        started.set_result(loop.create_task(attempt()))
+        started.result().add_done_callback(lambda _: ended.set_result(None))
+
+    loop.call_soon_threadsafe(start)
+    done = asyncio.wrap_future(ended)
+    while not done.done():
+        try:
+            await asyncio.wait([done])
+        except asyncio.CancelledError:  # Pass it on, and wait for the step to clean up.
+            loop.call_soon_threadsafe(lambda: started.result().cancel())
+    return started.result().result()
