@@ -53,7 +53,7 @@ from django_durable.models.history import Event, StepOutput
 from django_durable.payloads.serializer import convert_to_json
 from django_durable.runs.checkpoints import Cursor
 from django_durable.workflows.calls.events import PROGRESS
-from django_durable.workflows.replay import numbering
+from django_durable.workflows.replay import legacy, numbering
 
 REQUEUES = frozenset({"retry", "resume", "rewind", "recover"})  # entries of the activity that queue the run
 
@@ -132,7 +132,7 @@ class Record(NamedTuple):
         """The id of the asyncio task or `keyed()` block that made the call, or "" if there was none."""
         if self.key is not None:
             return self.key.rpartition(":")[0]
-        return str(abs(self.step) // numbering.WIDTH) if abs(self.step) >= numbering.FIRST else ""
+        return str(abs(self.step) // legacy.WIDTH) if abs(self.step) >= legacy.FIRST else ""
 
 
 @dataclass(slots=True, kw_only=True)

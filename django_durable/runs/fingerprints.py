@@ -8,6 +8,7 @@ therefore stored under its current hash, but looked up under every hash that it 
 from __future__ import annotations
 
 import json
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -111,6 +112,18 @@ def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator
         for secret in iter_secrets():
             hashes = [hash_text(each, secret)[:LENGTH] for each in encoded]
             yield hashes[0] if len(hashes) == 1 else hash_text(" ".join(hashes), None)[:LENGTH]
+
+
+def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]:
+    """Make a list of argument hashes unique by adding a suffix such as ".2" to repeats, and return it.
+
+    `seen` counts how often each hash has occurred so far, and is updated.
+    """
+    keys = []
+    for fingerprint in fingerprints:
+        seen[fingerprint] += 1
+        keys.append(fingerprint if seen[fingerprint] == 1 else f"{fingerprint}.{seen[fingerprint]}")
+    return keys
 
 
 def rehash_with_secret(fingerprint: str, secret: Secret = None) -> str:

@@ -1,7 +1,7 @@
 -- Record that a body cancelled a call, replacing what it has recorded meanwhile if it is a wait. A step's record stands.
--- A child that the call started is kept. A message that it received can be received again.
+-- A message that it received can be received again.
 -- The time is replaced too, so that a replay first delivers the result that led to the cancellation.
---   indexes    durable_step_output_pkey, durable_message_step
+--   indexes    durable_step_output_pkey, durable_message_step, durable_workflow_status_pkey
 --   locks      the rows it writes
 --   returns    the run's id
 WITH {{own_run}}, recorded AS (
@@ -19,5 +19,5 @@ WITH {{own_run}}, recorded AS (
     UPDATE durable_message AS m
     SET consumed_step = NULL
     WHERE m.workflow_id = (SELECT owned.id FROM owned) AND m.consumed_step = %(step)s
-)
+), {{add_new_headers}}
 SELECT owned.id FROM owned

@@ -9,9 +9,5 @@ WITH {{own_run}}, recorded AS (
     SELECT owned.id, given.step, %(name)s, given.output, 'json', given.key, 1, clock_timestamp(), clock_timestamp()
     FROM owned, unnest(%(steps)s::int[], %(keys)s::text[], %(outputs)s::text[]) AS given (step, key, output)
     ON CONFLICT (workflow_id, step) DO UPDATE SET output = excluded.output, completed_at = excluded.completed_at
-), marked AS (
-    UPDATE durable_workflow_status AS w
-    SET headers = {{added_headers}}
-    WHERE w.id = (SELECT owned.id FROM owned) AND w.headers <> {{added_headers}}
-)
+), {{add_new_headers}}
 SELECT owned.id FROM owned

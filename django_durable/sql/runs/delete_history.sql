@@ -89,7 +89,9 @@ SELECT steps.child, NULL::text[]
 FROM steps
 JOIN durable_workflow_status AS c ON c.id = ANY(ARRAY[steps.child]) AND coalesce(c.parent_id = steps.workflow_id, false)
 CROSS JOIN LATERAL (VALUES (c.parent_id), (encode(sha256(convert_to(c.parent_id, 'UTF8')), 'hex'))) AS made (head)
-WHERE steps.error IS NOT NULL AND steps.name = 'durable.result' AND c.status || '' = 'ERROR'
+WHERE steps.error IS NOT NULL AND c.status || '' = 'ERROR'
+    -- A cancellation may have replaced the result.
+    AND (steps.name = 'durable.result' OR steps.name = 'durable.given_up' AND steps.step <> c.parent_step)
 GROUP BY steps.child
 HAVING NOT bool_or(
     c.parent_step >= steps.cut_from

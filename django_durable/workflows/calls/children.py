@@ -162,18 +162,21 @@ def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     ended = context.take_number(waits=False)
     context.awaited.result_steps[started] = ended
     context.noted_wait = Awaited()  # If the child has been started, its id is in the history.
-    wait = _wait_for(context, start, ended)
+    if started in context.history:
+        context.awaited.started_steps.add(started)
+    wait = _wait_for(context, start, started, ended)
     if not replays_without_blocking(context, call):
         return wait
     numbers = (started, ended) if ended in context.history else (started,)
     return context.on_loop_if_recorded(wait, *numbers)
 
 
-def _wait_for(context: WorkflowContext, start: Operation, number: int) -> Operation:
-    started = yield from start
-    if isinstance(started, Raised):
-        return started
-    return (yield from await_result(context, number, started))
+def _wait_for(context: WorkflowContext, start: Operation, start_step: int, result_step: int) -> Operation:
+    child = yield from start
+    if isinstance(child, Raised):
+        return child
+    context.awaited.started_steps.add(start_step)
+    return (yield from await_result(context, result_step, child))
 
 
 def _start(

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import threading
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from functools import cached_property, partial
 from typing import Any, NamedTuple
@@ -20,14 +20,13 @@ from weakref import WeakKeyDictionary
 from django.db import connections
 
 from django_durable import compat
-from django_durable.core.header_keys import RESTARTS_HEADER
 from django_durable.core.options import Options
-from django_durable.core.record_names import DEBOUNCE, ENQUEUE_MANY, ENQUEUES, SLEEP, WAITS
+from django_durable.core.record_names import DEBOUNCE, ENQUEUE_MANY, ENQUEUES
 from django_durable.core.run import Run
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import CHARACTERS_PER_STATEMENT, ROWS_PER_STATEMENT
 from django_durable.exceptions import NotSerializable
-from django_durable.models import Message, WorkflowStatus
+from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
@@ -38,12 +37,14 @@ from django_durable.runs.fingerprints import (
     dump_call,
     iter_fingerprints,
     iter_with_rehashed,
+    number_repeats,
 )
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Evidence, Write
 from django_durable.signals import workflow_enqueued
 from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import ToWrite
+from django_durable.workflows.replay import legacy
 from django_durable.workflows.replay.records import Operation, at_once, replayed
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
@@ -53,18 +54,6 @@ from django_durable.workflows.runtime.context import (
 )
 from django_durable.workflows.runtime.driver import wants_coroutine
 from django_durable.workflows.runtime.guards import warn_about_arguments
-
-
-def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]:
-    """Make a list of argument hashes unique by adding a suffix such as ".2" to repeats, and return it.
-
-    `seen` counts how often each hash has occurred so far, and is updated.
-    """
-    keys = []
-    for fingerprint in fingerprints:
-        seen[fingerprint] += 1
-        keys.append(fingerprint if seen[fingerprint] == 1 else f"{fingerprint}.{seen[fingerprint]}")
-    return keys
 
 
 def are_same_calls(keys: list[str], others: list[str]) -> bool:
@@ -292,16 +281,15 @@ class TaskState:
         self._seen: Counter[str] = Counter()
         self._lock = threading.Lock()
         self._run = run
+        self._history = history
         self._using = using
         self._rows = {step: row for step, row in sorted(history.items()) if step > 0 and row.name in ENQUEUES}
         self._awaited = {row.child for row in history.values() if row.child and row.name not in ENQUEUES}
-        # A negative step holds the failed attempts of a step, which waits between them.
-        waits = (SLEEP, *WAITS)
-        self._has_recorded_wait = any(step < 0 or row.name.startswith(waits) for step, row in history.items())
         self.fingerprints = {step: Fingerprints.loads(row.fingerprints) for step, row in self._rows.items()}
         marked = [step for step, each in self.fingerprints.items() if each.suspended_seq == run.seq]
         self.suspended_after = max(marked, default=0)
-        retry_on_outage(self._add_missing_keys, using)
+        if any(each.keys is None for each in self.fingerprints.values()):
+            retry_on_outage(lambda: legacy.add_missing_keys(self.fingerprints, self._ids, using), using)
         self.recorded = {
             key[:LENGTH] for each in self.fingerprints.values() for key in (*(each.keys or ()), *each.earlier)
         }
@@ -335,16 +323,8 @@ class TaskState:
 
     @cached_property
     def _seems_woken(self) -> bool:
-        """Guess whether the task is resuming after a wait, which older releases didn't record."""
-        if self._run.attempt or self._run.claims > 1:
-            return False
-        # Require a sign of a wait, since a deploy, a Snooze or a manual retry leaves no failure either.
-        if self._has_recorded_wait:
-            return True
-        messages = Message.objects.using(self._using).filter(workflow_id=self._run.id)
-        ids = [run for runs in self._ids.values() for run in runs]
-        awaited = WorkflowStatus.objects.using(self._using).filter(pk__in=ids, awaited=True)
-        return retry_on_outage(lambda: messages.exists() or awaited.exists(), self._using)
+        children = [run for runs in self._ids.values() for run in runs]
+        return legacy.seems_woken(self._run, self._history, children, self._using)
 
     @cached_property
     def _ids(self) -> dict[int, list[str]]:
@@ -353,29 +333,6 @@ class TaskState:
             step: [] if row.error is not None else [row.child] if row.child else replayed(row)
             for step, row in self._rows.items()
         }
-
-    def _add_missing_keys(self) -> None:
-        """Compute the argument hashes that older releases didn't store, by reading the enqueued runs."""
-        steps = [step for step, each in self.fingerprints.items() if each.keys is None and self._ids[step]]
-        if not steps:
-            return
-        runs = WorkflowStatus.objects.using(self._using).filter(serialization=serializer.NATIVE)
-        # continue_as_new() has replaced the arguments of restarted runs.
-        runs = runs.exclude(headers__has_key=RESTARTS_HEADER)
-        ids = [run for step in steps for run in self._ids[step]]
-        children = runs.only("name", "input", "parent", "parent_step").in_bulk(ids)
-        seen: Counter[str] = Counter()
-        for step, fingerprints in self.fingerprints.items():
-            if fingerprints.keys is not None:
-                seen.update(key[:LENGTH] for key in fingerprints.keys)
-            elif self._ids[step] and all(run in children for run in self._ids[step]):
-                found = (_fingerprint_run(children[run]) for run in self._ids[step])
-                fingerprints.keys = number_repeats(found, seen)
-
-
-def _fingerprint_run(run: WorkflowStatus) -> str:
-    has_default_id = run.parent_id is None or run.id.startswith(f"{run.parent_id}-{run.parent_step}")
-    return next(iter_fingerprints(run.name, None if has_default_id else run.id, run.input))
 
 
 _task_states: WeakKeyDictionary[WorkflowContext, TaskState] = WeakKeyDictionary()

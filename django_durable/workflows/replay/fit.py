@@ -22,7 +22,8 @@ from django_durable.exceptions import CallLeftBehind, UnexpectedStep, UnknownPat
 from django_durable.registry import workflows
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.workflows.replay.branches import Branches
-from django_durable.workflows.replay.numbering import FIRST, Branch, Numbering, get_branch_name, is_keyed
+from django_durable.workflows.replay.legacy import FIRST
+from django_durable.workflows.replay.numbering import Branch, Numbering, get_branch_name, is_keyed
 from django_durable.workflows.replay.result_order import ResultOrder
 
 POLL_INTERVAL = 0.005  # seconds

@@ -19,16 +19,13 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import cached_property
 from types import FrameType
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Protocol
 
 from django_durable import compat
 from django_durable.core.record_names import TIMERS
 from django_durable.exceptions import TooManyBranches, UncountedTask, UnorderedTask
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 
-FIRST = 1_000_000  # the lowest number that older releases gave to calls in tasks
-WIDTH = 1_000
-SCATTERED = 1 << 30
 LAST = (1 << 31) - 1  # the maximum of an integer column; no call has this number
 LONGEST_NAME = 200  # characters; a longer branch name is hashed
 
@@ -52,8 +49,10 @@ class Branch:
     kinds: dict[str, int] = field(default_factory=dict)  # the number of those tasks for each function
     is_ordered: bool = True
     was_cancelled: bool = False
-    futures: tuple[int, int] = (0, 0)  # a number of calls, and how many futures it has created since then
-    path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
+    # The following identify its timers and futures. They include those of its `asyncio.wait_for()` calls.
+    all_calls: int = 0
+    unnumbered: dict[str, int] = field(default_factory=dict)  # how many of each kind since its last call
+    path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `legacy.OldNumbers`
 
     def create_child(self, kind: str = "task", *, in_order: bool = True) -> Branch:
         """Return a new `Branch` to number the calls of an asyncio task that runs the function `kind`."""
@@ -68,36 +67,15 @@ class Branch:
     def build_key(self, call: int) -> str:
         return f"{self.name}:{call}"
 
-    def name_future(self) -> str:
-        """Return a name for a new future, which is the same in every replay."""
-        calls, count = self.futures
-        self.futures = self.calls, (count + 1 if calls == self.calls else 1)
-        return f"{self.name}:{self.futures}"
+    def name_next(self, kind: str) -> str:
+        """Return a name for a new timer or future, which gives its position between two durable calls."""
+        self.unnumbered[kind] = self.unnumbered.get(kind, 0) + 1
+        return f"{self.build_key(self.all_calls)}/{kind}.{self.unnumbered[kind]}"
 
 
-def get_old_number(path: tuple[int, ...], call: int) -> int:
-    """Return a call's step number under the scheme of older releases, so that their runs still replay.
-
-    `path` identifies the asyncio task, and is empty for the workflow function itself. `call` is the call's
-    position in that task, starting at 1.
-    """
-    if not path:
-        return call
-    number = FIRST + path[0] * WIDTH + call - 1
-    if len(path) == 1 and call <= WIDTH and number < SCATTERED:
-        return number
-    name = ".".join(map(str, (*path, call))).encode()
-    return SCATTERED + int.from_bytes(hashlib.sha256(name).digest()[:8], "big") % (LAST - SCATTERED)
-
-
-class OldNumbers:
-    """Numbers the calls of a run from an older release, which gave each asyncio task its own numbers."""
-
-    def peek(self, branch: Branch, call: int) -> StepNumber:
-        return StepNumber(get_old_number(branch.path, call))
-
-    def take(self, branch: Branch, call: int) -> StepNumber:
-        return self.peek(branch, call)
+class Numbers(Protocol):
+    def peek(self, branch: Branch, call: int) -> StepNumber: ...
+    def take(self, branch: Branch, call: int) -> StepNumber: ...
 
 
 class NumbersInOrder:
@@ -203,10 +181,8 @@ class Numbering:
         self.is_concurrent = False  # whether calls may end in another order than that in which they were made
         self._history = history or {}
         in_order = NumbersInOrder(history or {})
-        self._has_keys = not in_order.has_only_body_calls
-        # The highest recorded number, apart from those that older releases gave to calls in tasks.
-        self.highest_recorded = max((abs(step) for step in history or () if abs(step) < FIRST), default=0)
-        self._numbers = OldNumbers() if in_order.highest >= FIRST else in_order
+        self._numbers: Numbers = in_order
+        self.highest_recorded = in_order.highest
         # Maps step numbers to the order in which they were taken. It is None while only the body itself has
         # made calls.
         self._order: dict[int, int] | None = None if in_order.has_only_body_calls else {}
@@ -249,75 +225,19 @@ class Numbering:
 
         `starter` is the scope of the code that creates the task. `kind` is the name of the task's function.
         """
-        self._settle(starter, kind)
         parent = self._find_branch(starter, kind)
         branch = parent.create_child(kind, in_order=not compat.is_called_by_as_completed())
-        self.has_tasks = True
-        if compat.is_called_by_wait_for():
-            return TaskScope(self, branch, starter, wait_for=WaitFor(starter, parent, kind))
         self.branches[branch.name] = branch
+        self.has_tasks = True
         self.is_concurrent = True
         return TaskScope(self, branch, starter)
 
     def _find_calling_branch(self, scope: TaskScope | None) -> Branch:
-        if scope is None:
-            return self.body
-        self._settle(scope)
-        return self._find_branch(scope)
-
-    def _settle(self, scope: TaskScope, kind: str | None = None) -> None:
-        """Decide whether the task of an `asyncio.wait_for()` in Python 3.11 numbers its calls separately."""
-        if (wait := scope.wait_for) is None:
-            return
-        self._settle(wait.caller, kind)
-        caller = wait.caller.branch
-        name = scope.branch.name
-        recorded = self._recorded
-        # `kind` names the function of the subtask that the task is starting, or is None for a durable call.
-        # If neither branch has such a subtask in the history, the decision is postponed.
-        if not recorded.comes_next(name, caller) and (kind is None or recorded.has_task(caller.name, kind)):
-            # The history has no such task, as on Python 3.12, so share the caller's numbering.
-            wait.parent.kinds[wait.kind] -= 1
-            scope.branch = caller
-            scope.wait_for = None
-            scope.is_borrowed = True
-        elif kind is None or recorded.has_task(name, kind):
-            self.branches[name] = scope.branch
-            scope.wait_for = None
+        return self.body if scope is None else self._find_branch(scope)
 
     def _find_branch(self, scope: TaskScope, kind: str | None = None) -> Branch:
-        """Return the `Branch` (the sequence of durable calls) that the calling code belongs to."""
-        branch = scope.branch
-        if not self._has_keys or not (scope.wait_fors or self._recorded.find_next_task(branch)):
-            return branch
-        known = scope.wait_fors
-        scope.wait_fors = {}
-        # asyncio.wait_for() starts a task in Python 3.11, but not in later versions. A replay follows the
-        # history: the awaited coroutine gets its own branch if it had one originally.
-        for frame, work in compat.find_taskless_wait_fors().items():
-            found = known.get(frame)
-            if found is None:
-                found = self._resume_task(branch, compat.get_coroutine_name(work), kind)
-            if found is not None or kind is None:
-                branch = found or branch
-                scope.wait_fors[frame] = branch
-        return branch
-
-    def _resume_task(self, caller: Branch, kind: str, subtask_kind: str | None) -> Branch | None:
-        """Return the `Branch` that Python 3.11 recorded for an `asyncio.wait_for()` here, or None.
-
-        Newer versions start no task for `wait_for()`, but must still replay that task's calls.
-        """
-        recorded = self._recorded
-        name = recorded.find_next_task(caller) or ""
-        stem, _, index = name.rpartition(".")
-        if stem != f"{caller.name}/{kind}" or not recorded.comes_next(name, caller):
-            return None
-        if subtask_kind is not None and not recorded.has_task(name, subtask_kind):
-            return None
-        caller.kinds[kind] = int(index) - 1  # The recorded index also counts tasks that made no calls.
-        self.branches[name] = caller.create_child(kind)
-        return self.branches[name]
+        """Return the branch in which this scope makes a call, or starts a task of the function `kind`."""
+        return scope.branch
 
     def find_nearest(self, name: str) -> Branch | None:
         """Return the `Branch` (the call sequence of an asyncio task or `keyed()` block) with this name.
@@ -344,6 +264,9 @@ class Numbering:
         if not branch.is_ordered:
             raise UnorderedTask(self.workflow_id)
         branch.calls += 1
+        own = branch if scope is None else scope.get_own_branch()
+        own.all_calls += 1
+        own.unnumbered.clear()
         number = self._numbers.take(branch, branch.calls)
         self.last = number
         self.highest = max(self.highest, number)
@@ -404,6 +327,7 @@ class TaskScope:
     has_called: bool = False  # whether it, or a task that it has started, has made a durable call
     line: str = ""  # the project's source line that started the task, unless its coroutine is the project's
     runs_in: asyncio.Task[Any] | None = None  # the task that it was created for, even before any call
+    is_wait_for: bool = False  # whether `asyncio.wait_for()` has started the task
     wait_for: WaitFor | None = None  # set until it is decided whether the task of a wait_for() is a branch
     is_borrowed: bool = False  # whether `branch` belongs to the caller of that wait_for()
     wait_fors: dict[FrameType, Branch] = field(default_factory=dict)  # wait_for() calls that have no task
@@ -434,7 +358,7 @@ class TaskScope:
 
     def get_own_branch(self) -> Branch:
         """Return this scope's branch, ignoring the tasks that `wait_for()` starts only in Python 3.11."""
-        return self.branch if self.wait_for is None else self.wait_for.caller.get_own_branch()
+        return self.starter.get_own_branch() if self.is_wait_for and self.starter else self.branch
 
 
 def current_task() -> asyncio.Task[Any] | None:

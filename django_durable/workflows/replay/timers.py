@@ -14,7 +14,7 @@ import asyncio
 import json
 import math
 import time
-from collections import Counter, defaultdict, deque
+from collections import defaultdict, deque
 from collections.abc import Callable, Coroutine, Iterable, Sequence
 from contextvars import Context
 from typing import Any, ClassVar, NamedTuple, Protocol
@@ -79,13 +79,19 @@ class Timer(asyncio.TimerHandle):
     """A timer of a workflow function. When it is due, it waits for its turn before it fires."""
 
     def __init__(
-        self, timers: Timers, scope: TaskScope, when: float, callback: Callable[[], object], context: Context
+        self,
+        timers: Timers,
+        key: str,
+        scope: TaskScope,
+        when: float,
+        callback: Callable[[], object],
+        context: Context,
     ) -> None:
         self.loop = asyncio.get_running_loop()
         super().__init__(when, callback, (), self.loop, context)
         self.scope = scope
         self.task = current_task()
-        self.key = ""
+        self.key = key
         self.delay = when - self.loop.time()
         self.deadline = when  # on the loop's clock
         self._timers = timers
@@ -128,7 +134,6 @@ class Timers:
         self._following: dict[int | None, list[str]] = defaultdict(list)  # the keys that fired after a call
         for _, key in fired:
             self._following[self._records[key].after].append(key)
-        self._started: Counter[str] = Counter()  # how many timers were started at each position
         # All of the following refer to timers by their keys.
         self.pending: dict[str, Timer] = {}
         self.overdue: dict[str, float] = {}  # those that expired before this execution, with their deadlines
@@ -148,8 +153,8 @@ class Timers:
 
     def start(self, scope: TaskScope, when: float, callback: Callable[[], object], context: Context) -> Timer:
         """Start a timer that calls `callback` in `context`. `when` is a time on the event loop's clock."""
-        timer = Timer(self, scope, when, callback, context)
-        key = timer.key = self._build_key(scope, "sleep" if compat.ends_sleep(callback) else "timer")
+        key = scope.get_own_branch().name_next("sleep" if compat.ends_sleep(callback) else "timer")
+        timer = Timer(self, key, scope, when, callback, context)
         self.pending[key] = timer
         record = self._records.get(key)
         if record is None:
@@ -164,12 +169,6 @@ class Timers:
             self._next.append(key)
         self._schedule()
         return timer
-
-    def _build_key(self, scope: TaskScope, kind: str) -> str:
-        branch = scope.get_own_branch()
-        position = f"{branch.build_key(branch.calls)}/{kind}"
-        self._started[position] += 1
-        return f"{position}.{self._started[position]}"
 
     def remove(self, timer: Timer) -> None:
         """Forget a timer that has fired or been cancelled."""

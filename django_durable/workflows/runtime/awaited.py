@@ -20,6 +20,7 @@ class AwaitedRuns:
         self.active: set[str] = set()  # the runs that had not ended at the last poll
         # For each child that is called directly, maps the step of its start to the step of its result.
         self.result_steps: dict[int, int] = {}
+        self.started_steps: set[int] = set()  # the steps of those starts that are recorded
         self.recorded: set[int] = set()  # the steps of the results that branches have recorded
         self.replayed_starts = 0  # how many runs the replayed enqueues had started
         self.has_new_starts = False  # whether this execution has enqueued further runs

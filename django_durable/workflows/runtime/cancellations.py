@@ -10,11 +10,12 @@ from __future__ import annotations
 import asyncio
 import json
 import time
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
+from django_durable.core.formats import ASYNCIO_HEADERS
 from django_durable.core.record_names import GIVEN_UP
 from django_durable.payloads import serializer
-from django_durable.runs.checkpoints import StepNumber
+from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.result_order import UNRECORDED
 from django_durable.workflows.replay.wake_order import Awaited
@@ -123,7 +124,7 @@ class CallCancellation(Cancellation):
         context.record_failure(error, (call.number,))
         if context.is_ending:
             return
-        if context.was_given_up(call.number):
+        if self.find_record() is not None:
             await deliveries.wait_for_turn(call.number, call.order, self.note_unless_ending)
             return
         is_complete = await deliveries.wait_for_replay(self.note_unless_ending)
@@ -132,26 +133,39 @@ class CallCancellation(Cancellation):
                 await await_uncancellable(context.commit_from_loop(self._build_record()), self.note)
                 await deliveries.wait_for_turn(call.number, UNRECORDED, self.note_unless_ending)
 
-    def _build_record(self) -> Change:
-        call = self._call
-        seconds = time.monotonic() - self._context.began
-        return self._build_change(
-            "insert_cancelled_call",
-            output=json.dumps({"call": call.title, "seconds": round(seconds, 3)}),
-            error=serializer.encode_error(asyncio.CancelledError(f"the workflow cancelled {call.title}")),
-            seconds=seconds,
-            key=call.number.key,
-            is_wait=call.awaited is not None,
-        )._replace(recorded_step=call.number)
+    def find_record(self) -> StoredCheckpoint | None:
+        """Return the record in the run's history which says that the call was cancelled, or None."""
+        rows = (self._context.history.get(number) for number in self._call.numbers[:2])
+        return next((row for row in rows if row is not None and row.name == GIVEN_UP), None)
 
-    async def expect(self) -> None:
+    def _build_record(self) -> Change:
+        context = self._context
+        call = self._call
+        # The start of a child stands. The cancellation takes the place of its result.
+        has_started_child = call.number in context.awaited.started_steps
+        number = call.numbers[1] if has_started_child else call.number
+        context.given_up.setdefault(number, context.given_up[call.number])
+        seconds = time.monotonic() - context.began
+        params = {
+            "step": number,
+            "name": GIVEN_UP,
+            "key": number.key,
+            "output": json.dumps({"call": call.title, "seconds": round(seconds, 3)}),
+            "error": serializer.encode_error(asyncio.CancelledError(f"the workflow cancelled {call.title}")),
+            "seconds": seconds,
+            "is_wait": call.awaited is not None,
+            "headers": json.dumps(ASYNCIO_HEADERS if has_started_child else {}),
+        }
+        return Change(context.fence, "insert_cancelled_call", params, recorded_step=number)
+
+    async def expect(self, record: StoredCheckpoint) -> None:
         """Replay a cancelled call by waiting for the workflow to cancel it again.
 
         If that doesn't happen, as after a change of the code, delete its record so that it can be executed.
         """
         context = self._context
         call = self._call
-        recorded = json.loads(context.history[call.number].output or "{}")
+        recorded = json.loads(record.output or "{}")
         if recorded["call"] != call.title:
             context.fit.reject_call(call.number, recorded["call"], call.title)
         self.check()
@@ -159,9 +173,6 @@ class CallCancellation(Cancellation):
             # Before version 0.7.0, timers weren't recorded, so one may take as long as it did originally.
             await asyncio.sleep(max(recorded["seconds"] - (time.monotonic() - context.began), 0) + MARGIN)
         context.check_live_call(call.number, GIVEN_UP)
-        deletion = self._build_change("delete_cancelled_call")
+        deletion = Change(context.fence, "delete_cancelled_call", {"step": record.step, "name": GIVEN_UP})
         await await_uncancellable(context.commit_from_loop(deletion), self.note)
-        context.history.pop(call.number)
-
-    def _build_change(self, statement: str, **values: Any) -> Change:
-        return Change(self._context.fence, statement, {"step": self._call.number, "name": GIVEN_UP, **values})
+        del context.history[record.step]

@@ -41,6 +41,7 @@ from django_durable.runs.writes import Change, Children, ChildrenRejected, Endin
 from django_durable.workflows.replay.branches import Branches, SyncBodyTasks
 from django_durable.workflows.replay.commit_order import CommitOrder
 from django_durable.workflows.replay.fit import Fit
+from django_durable.workflows.replay.legacy import CompatibleNumbering
 from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
 from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light
 from django_durable.workflows.replay.result_order import ResultOrder
@@ -300,7 +301,7 @@ class WorkflowContext:
 
     @cached_property
     def numbering(self) -> Numbering:
-        return Numbering(self.run.id, self.history)
+        return CompatibleNumbering(self.run.id, self.history)
 
     @cached_property
     def fit(self) -> Fit:

@@ -281,8 +281,8 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
 async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:
     cancellation = CallCancellation(context, call)
     try:
-        if context.history and context.was_given_up(call.number):
-            await cancellation.expect()
+        if context.history and (record := cancellation.find_record()) is not None:
+            await cancellation.expect(record)
             result = await _execute(context, begun, call, cancellation)
         elif call.order != UNRECORDED:
             result = await _replay(context, begun, call, cancellation)

@@ -76,7 +76,7 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
         scope = None if function_here.get() is None else scope_here.get()
         if scope is None:
             return super().create_future()
-        return OrderedFuture(scope.get_own_branch().name_future(), loop=self)
+        return OrderedFuture(scope.get_own_branch().name_next("future"), loop=self)
 
     def run_in_executor(self, *args: Any) -> asyncio.Future[Any]:  # type: ignore[override]
         guards.warn_about_thread()

@@ -5,7 +5,7 @@ from unittest.mock import AsyncMock, Mock
 import pytest
 
 from django_durable import send
-from django_durable.testing import drain
+from django_durable.testing import drain, shift
 
 PRICES = {"dhl": 7, "ups": 5}
 
@@ -40,3 +40,13 @@ def test_keyed_calls_can_be_replayed_in_a_different_order(page, monkeypatch):
     send(run.id, "dhl", "choice")
     drain()
     assert (run.result(), page.carriers.quote.await_count) == (7, 2)
+
+
+def test_a_timeout_fires_while_the_run_is_suspended(page):
+    run = page.get_signatures_in_time.enqueue()
+    send(run.id, "Ada", "buyer")
+    drain()
+    assert run.status == "WAITING"
+    shift(3 * 24 * 3600)
+    drain()
+    assert run.result() is None

@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from django_durable import Status, arecv, asleep, control, send, step, workflow
+from django_durable import Status, aprogress, arecv, asleep, control, keyed, send, step, workflow
 from django_durable.exceptions import CallLeftBehind
 from django_durable.models import StepOutput
 from django_durable.testing import drain as drain_all
@@ -373,3 +373,84 @@ def test_a_call_that_was_cancelled_after_losing_a_race_is_not_executed_again_on_
     run = die_once.then_run(racing.enqueue())
     assert run.status == Status.SUCCESS
     assert seen[1] == seen[0]
+
+
+@pytest.mark.parametrize("wrap", [asyncio.create_task, asyncio.shield])
+def test_the_sets_that_wait_returns_have_the_same_order_in_each_replay_and_in_a_fork(wrap):
+    @workflow
+    async def racing():
+        futures = [wrap(note(number)) for number in range(20)]
+        _, pending = await asyncio.wait(futures, return_when=asyncio.FIRST_COMPLETED)
+        done, _ = await asyncio.wait(futures)
+        seen.append([futures.index(each) for each in (*done, *pending)])
+        await arecv()
+
+    run = racing.enqueue()
+    drain_all()
+    send(run, None)
+    drain_all()
+    run.fork(from_step=21)
+    drain_all()
+    assert seen == [seen[0]] * 3
+
+
+async def inside_keyed():
+    with keyed("all"):
+        return await each_by_itself()
+
+
+async def through_many_tasks():
+    got = []
+
+    async def nested(depth, number):
+        return await (asyncio.create_task(nested(depth - 1, number)) if depth else work(number))
+
+    async def noted(number):
+        got.append(await nested(60 if number == ORDER[0] else 0, number))
+
+    async def release():
+        for number in ORDER:
+            gates[number].set()
+            await note(number)
+
+    await asyncio.gather(*map(noted, sorted(ORDER)), release())
+    return got
+
+
+async def with_progress():
+    got = []
+
+    async def noted(number):
+        await work(number)
+        let_the_next_end()
+        if number == ORDER[0]:
+            await aprogress("first")
+        got.append(number)
+
+    let_the_next_end()
+    await asyncio.gather(*map(noted, sorted(ORDER)))
+    return got
+
+
+@pytest.mark.parametrize("way", [inside_keyed, through_many_tasks, with_progress])
+def test_a_task_finishes_reacting_to_its_result_before_the_next_one_is_delivered(die_once, way):
+    @workflow
+    async def racing():
+        seen.append(await way())
+        die_once()
+
+    die_once.then_run(racing.enqueue())
+    assert seen == [ORDER] * 2
+
+
+def test_a_task_that_polls_with_sleep_zero_still_gets_the_result():
+    @workflow
+    async def spinning():
+        task = asyncio.create_task(note("done"))
+        while not task.done():
+            await asyncio.sleep(0)
+        return task.result()
+
+    run = spinning.enqueue()
+    drain_all()
+    assert run.result() == "done"

@@ -98,3 +98,47 @@ def test_a_workflow_is_not_suspended_while_it_awaits_a_thread(call):
     run = sign_up.enqueue()
     drain()
     assert run.status == Status.SUCCESS
+
+
+async def with_wait(went_on):
+    await asyncio.wait([asyncio.create_task(arecv())])
+    went_on.append(True)
+
+
+async def with_returned_exceptions(went_on):
+    await asyncio.gather(arecv(), return_exceptions=True)
+    went_on.append(True)
+
+
+async def with_a_nested_wait(went_on):
+    await asyncio.wait([asyncio.create_task(with_wait(went_on))])
+
+
+async def with_a_lock(went_on):
+    lock = asyncio.Lock()
+
+    async def hold():
+        async with lock:
+            await arecv()
+
+    async def follow():
+        async with lock:
+            went_on.append(True)
+
+    await asyncio.wait([asyncio.create_task(hold()), asyncio.create_task(follow())])
+
+
+@pytest.mark.parametrize("wait", [with_wait, with_returned_exceptions, with_a_nested_wait, with_a_lock])
+def test_no_task_goes_on_because_its_run_is_suspended(wait):
+    went_on = []
+
+    @workflow
+    async def approve():
+        await wait(went_on)
+
+    run = approve.enqueue()
+    drain()
+    assert (run.status, went_on) == (Status.WAITING, [])
+    send(run, None)
+    drain()
+    assert (run.status, went_on) == (Status.SUCCESS, [True])

@@ -1,0 +1,177 @@
+"""Reads histories that earlier releases, or other versions of Python, have recorded.
+
+Nothing here is needed for a history that this release records on one version of Python, except that Python
+3.11 starts a task for `asyncio.wait_for()`. This module imports models only when they are used, so that
+workflows can be declared before Django has loaded them.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
+from typing import TYPE_CHECKING
+
+from django_durable import compat
+from django_durable.core.header_keys import RESTARTS_HEADER
+from django_durable.core.record_names import SLEEP, WAITS
+from django_durable.core.run import Run
+from django_durable.database.retry import retry_on_outage
+from django_durable.payloads import serializer
+from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+from django_durable.runs.fingerprints import LENGTH, Fingerprints, iter_fingerprints, number_repeats
+from django_durable.workflows.replay.numbering import LAST, Branch, Numbering, TaskScope, WaitFor
+
+if TYPE_CHECKING:
+    from django_durable.models import WorkflowStatus
+
+FIRST = 1_000_000  # the lowest number that older releases gave to calls in tasks
+WIDTH = 1_000
+SCATTERED = 1 << 30
+
+
+def get_old_number(path: tuple[int, ...], call: int) -> int:
+    """Return a call's step number under the scheme of older releases, so that their runs still replay.
+
+    `path` identifies the asyncio task, and is empty for the workflow function itself. `call` is the call's
+    position in that task, starting at 1.
+    """
+    if not path:
+        return call
+    number = FIRST + path[0] * WIDTH + call - 1
+    if len(path) == 1 and call <= WIDTH and number < SCATTERED:
+        return number
+    name = ".".join(map(str, (*path, call))).encode()
+    return SCATTERED + int.from_bytes(hashlib.sha256(name).digest()[:8], "big") % (LAST - SCATTERED)
+
+
+class OldNumbers:
+    """Numbers the calls of a run from an older release, which gave each asyncio task its own numbers."""
+
+    def peek(self, branch: Branch, call: int) -> StepNumber:
+        return StepNumber(get_old_number(branch.path, call))
+
+    def take(self, branch: Branch, call: int) -> StepNumber:
+        return self.peek(branch, call)
+
+
+class CompatibleNumbering(Numbering):
+    """A `Numbering` that also finds calls under `OldNumbers`, and across the two kinds of `wait_for()`."""
+
+    def __init__(self, workflow_id: str, history: Mapping[int, StoredCheckpoint]) -> None:
+        super().__init__(workflow_id, history)
+        self._has_keys = self.has_branches
+        if self.highest_recorded >= FIRST:
+            self._numbers = OldNumbers()
+            self.highest_recorded = max((abs(step) for step in history if abs(step) < FIRST), default=0)
+
+    def start_task(self, starter: TaskScope, kind: str) -> TaskScope:
+        self._settle(starter, kind)
+        if not compat.is_called_by_wait_for():
+            return super().start_task(starter, kind)
+        parent = self._find_branch(starter, kind)
+        self.has_tasks = True
+        wait_for = WaitFor(starter, parent, kind)
+        return TaskScope(self, parent.create_child(kind), starter, is_wait_for=True, wait_for=wait_for)
+
+    def _find_calling_branch(self, scope: TaskScope | None) -> Branch:
+        if scope is not None:
+            self._settle(scope)
+        return super()._find_calling_branch(scope)
+
+    def _settle(self, scope: TaskScope, kind: str | None = None) -> None:
+        """Decide whether the task of an `asyncio.wait_for()` in Python 3.11 numbers its calls separately."""
+        if (wait := scope.wait_for) is None:
+            return
+        self._settle(wait.caller, kind)
+        caller = wait.caller.branch
+        name = scope.branch.name
+        recorded = self._recorded
+        # `kind` names the function of the subtask that the task is starting, or is None for a durable call.
+        # If neither branch has such a subtask in the history, the decision is postponed.
+        if not recorded.comes_next(name, caller) and (kind is None or recorded.has_task(caller.name, kind)):
+            # The history has no such task, as on Python 3.12, so share the caller's numbering.
+            wait.parent.kinds[wait.kind] -= 1
+            scope.branch = caller
+            scope.wait_for = None
+            scope.is_borrowed = True
+        elif kind is None or recorded.has_task(name, kind):
+            self.branches[name] = scope.branch
+            scope.wait_for = None
+
+    def _find_branch(self, scope: TaskScope, kind: str | None = None) -> Branch:
+        branch = scope.branch
+        if not self._has_keys or not (scope.wait_fors or self._recorded.find_next_task(branch)):
+            return branch
+        known = scope.wait_fors
+        scope.wait_fors = {}
+        # asyncio.wait_for() starts a task in Python 3.11, but not in later versions. A replay follows the
+        # history: the awaited coroutine gets its own branch if it had one originally.
+        for frame, work in compat.find_taskless_wait_fors().items():
+            found = known.get(frame)
+            if found is None:
+                found = self._resume_task(branch, compat.get_coroutine_name(work), kind)
+            if found is not None or kind is None:
+                branch = found or branch
+                scope.wait_fors[frame] = branch
+        return branch
+
+    def _resume_task(self, caller: Branch, kind: str, subtask_kind: str | None) -> Branch | None:
+        """Return the `Branch` that Python 3.11 recorded for an `asyncio.wait_for()` here, or None.
+
+        Newer versions start no task for `wait_for()`, but must still replay that task's calls.
+        """
+        recorded = self._recorded
+        name = recorded.find_next_task(caller) or ""
+        stem, _, index = name.rpartition(".")
+        if stem != f"{caller.name}/{kind}" or not recorded.comes_next(name, caller):
+            return None
+        if subtask_kind is not None and not recorded.has_task(name, subtask_kind):
+            return None
+        caller.kinds[kind] = int(index) - 1  # The recorded index also counts tasks that made no calls.
+        self.branches[name] = caller.create_child(kind)
+        return self.branches[name]
+
+
+def seems_woken(
+    run: Run, history: Mapping[int, StoredCheckpoint], children: Collection[str], using: str
+) -> bool:
+    """Guess whether a task is resuming after a wait, which older releases didn't record."""
+    from django_durable.models import Message, WorkflowStatus
+
+    if run.attempt or run.claims > 1:
+        return False
+    # Require a sign of a wait, since a deploy, a Snooze or a manual retry leaves no failure either.
+    # A negative step holds the failed attempts of a step, which waits between them.
+    if any(step < 0 or row.name.startswith((SLEEP, *WAITS)) for step, row in history.items()):
+        return True
+    messages = Message.objects.using(using).filter(workflow_id=run.id)
+    awaited = WorkflowStatus.objects.using(using).filter(pk__in=children, awaited=True)
+    return retry_on_outage(lambda: messages.exists() or awaited.exists(), using)
+
+
+def add_missing_keys(
+    enqueues: Mapping[int, Fingerprints], ids: Mapping[int, Sequence[str]], using: str
+) -> None:
+    """Compute the argument hashes that older releases didn't store, by reading the enqueued runs.
+
+    `ids` has the ids of the runs that a task enqueued at each step.
+    """
+    from django_durable.models import WorkflowStatus
+
+    wanted = [run for step, each in enqueues.items() if each.keys is None for run in ids[step]]
+    runs = WorkflowStatus.objects.using(using).filter(serialization=serializer.NATIVE)
+    # continue_as_new() has replaced the arguments of restarted runs.
+    runs = runs.exclude(headers__has_key=RESTARTS_HEADER)
+    children = runs.only("name", "input", "parent", "parent_step").in_bulk(wanted)
+    seen: Counter[str] = Counter()
+    for step, fingerprints in enqueues.items():
+        if fingerprints.keys is not None:
+            seen.update(key[:LENGTH] for key in fingerprints.keys)
+        elif ids[step] and all(run in children for run in ids[step]):
+            fingerprints.keys = number_repeats((_fingerprint_run(children[run]) for run in ids[step]), seen)
+
+
+def _fingerprint_run(run: WorkflowStatus) -> str:
+    has_default_id = run.parent_id is None or run.id.startswith(f"{run.parent_id}-{run.parent_step}")
+    return next(iter_fingerprints(run.name, None if has_default_id else run.id, run.input))
