@@ -43,6 +43,7 @@ SLOW = (
     "celery_adapter/test_workers.py",
     "claims/test_server_crash.py",
     "lifecycle/test_agents.py",
+    "lifecycle/test_asyncio_programs.py",
     "lifecycle/test_edited_limits.py",
     "lifecycle/test_few_connections.py",
     "lifecycle/test_isolated_tasks.py",

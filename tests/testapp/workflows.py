@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from django_durable import step, workflow, workflow_id
+from tests.testapp import asyncio_workflows as asyncio_workflows
 from tests.testapp import hosted_workflows as hosted_workflows
 from tests.testapp import lifecycle_workflows as lifecycle_workflows  # declared by being imported
 from tests.testapp import long_workflows as long_workflows

@@ -1,0 +1,54 @@
+"""Random programs of plain asyncio take the same path after their worker is killed at any moment."""
+
+from __future__ import annotations
+
+import json
+import time
+from random import Random
+
+from tests.lifecycle.workers import GLANCE
+from tests.support.sizes import size
+from tests.workflows.replay.asyncio_trials import Trials, choose_programs
+
+LIFETIMES = (0.3, 2.5)  # the range of seconds for which a worker executes runs
+EVENTS_OF_KILLS = ("executor_lost", "recovered")
+
+
+class Killer:
+    """Keeps one worker running, and replaces it with kill -9 at random moments."""
+
+    def __init__(self, start):
+        self.start = start
+        self.random = Random(0)
+        self.workers = []
+        self.start_worker()
+
+    def start_worker(self):
+        self.workers.append(self.start("--format=json", "--poll-interval=0.05", "--no-scheduler"))
+        self.workers[-1].executor()
+        self.deadline = time.monotonic() + self.random.uniform(*LIFETIMES)
+
+    def advance(self):
+        time.sleep(GLANCE)
+        if time.monotonic() >= self.deadline:
+            assert self.workers[-1].is_running
+            self.workers[-1].kill()
+            self.start_worker()
+
+    def list_warnings(self):
+        lines = [line for worker in self.workers for line in worker.lines.split("\n")[:-1]]
+        return [line for line in lines if is_warning(line)]
+
+
+def is_warning(line):
+    if not line.startswith("{"):
+        return True
+    record = json.loads(line)
+    return record["level"].upper() not in ("DEBUG", "INFO") and record.get("event") not in EVENTS_OF_KILLS
+
+
+def test_programs_replay_exactly_although_their_workers_are_killed(start, tmp_path):
+    killer = Killer(start)
+    trials = Trials(tmp_path, killer.advance, killer.list_warnings)
+    trials.check(choose_programs(range(5000, size(5100, thorough=5500))))
+    assert len(killer.workers) > 1

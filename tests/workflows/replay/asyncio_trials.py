@@ -1,0 +1,170 @@
+"""Runs the programs of `asyncio_programs.py`, sends them their messages, and shrinks those that fail.
+
+These environment variables change what the tests try:
+
+    ASYNCIO_SEEDS=100:2100   a range of seeds, or a single one
+    ASYNCIO_FAMILY=timers    one of `FAMILIES`
+    ASYNCIO_PROGRAM='{...}'  a program from a failure message, which is run once for each seed
+    ASYNCIO_SHRINK=60        the seconds to spend on shrinking each kind of fault
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import time
+from collections import defaultdict
+from itertools import islice
+from uuid import uuid4
+
+import pytest
+
+from django_durable import Status, control, send
+from django_durable.models import WorkflowStatus
+from tests.testapp.asyncio_workflows import LAST_TOPIC, get_label, get_seconds, read, run_program
+from tests.testapp.models import Ledger
+from tests.workflows.replay.asyncio_checks import Fault, find_faults, has_event, split_executions
+from tests.workflows.replay.asyncio_programs import generate, list_reductions, measure, render, walk
+
+AT_ONCE = 12  # runs; with many more, the load would decide the races, and not the programs' durations
+LONGEST = 40  # seconds for one run
+TRIES = 6  # runs of each candidate while shrinking, since a race may go either way
+CANDIDATES = 6  # how many are tried together
+SHRINK_SECONDS = float(os.environ.get("ASYNCIO_SHRINK", "20"))
+
+# The failures that programs make on purpose, and the effects of a busy machine.
+EXPECTED_WARNINGS = re.compile(r"StepError|FirstAttemptError|blocked_loop")
+
+
+def choose_programs(seeds):
+    """Return programs by seed: for `seeds`, unless the environment asks for others."""
+    if chosen := os.environ.get("ASYNCIO_SEEDS"):
+        first, _, end = chosen.partition(":")
+        seeds = range(int(first), int(end or int(first) + 1))
+    if program := os.environ.get("ASYNCIO_PROGRAM"):
+        return dict.fromkeys(seeds, json.loads(program))
+    return {seed: generate(seed, os.environ.get("ASYNCIO_FAMILY", "all")) for seed in seeds}
+
+
+class Trial:
+    """One run of a program."""
+
+    def __init__(self, program, folder):
+        self.id = uuid4().hex
+        self.journal = folder / f"{self.id}.jsonl"
+        self.journal.touch()
+        self.run = run_program.using(id=self.id).enqueue(str(self.journal), program)
+        self.began = time.monotonic()
+        messages = [node for node in walk(program) if node["kind"] == "message"]
+        self.early = {get_label(node): get_seconds(node) for node in messages if not node.get("is_late")}
+        self.late = {get_label(node) for node in messages if node.get("is_late")} | {LAST_TOPIC}
+
+    @property
+    def age(self):
+        return time.monotonic() - self.began
+
+    def send_messages(self, status):
+        """Send the early messages that are due, and a late one if the run was suspended waiting for it."""
+        topics = [topic for topic, seconds in self.early.items() if seconds <= self.age]
+        if status == Status.WAITING:
+            topics += islice((topic for topic in self.list_interrupted_calls() if topic in self.late), 1)
+        for topic in topics:
+            send(self.id, topic, topic)
+            self.early.pop(topic, None)
+            self.late.discard(topic)
+
+    def list_interrupted_calls(self):
+        executions = split_executions(read(self.journal))
+        ended = [each for each in executions if has_event(each, "is suspended")]
+        return [entry.label for entry in ended[-1] if entry.event == "is called"] if ended else []
+
+    def judge(self, status):
+        """Return the run's faults. The dry run adds one more execution to its journal."""
+        faults = []
+        if status == Status.SUCCESS:
+            replay = control.replay(self.id)
+            problems = replay.warnings if replay.fits else [replay.divergence]
+            faults += [Fault("the dry run doesn't fit", problem) for problem in problems]
+        elif status == Status.ERROR:
+            faults.append(Fault("the run fails", str(self.run.record.error)[:500]))
+        else:
+            control.cancel(self.id, cascade=True)
+            last = "; ".join(map(str, read(self.journal)[-5:]))
+            faults.append(Fault("the run doesn't end", f"it is {status} after: {last}"))
+        rows = Ledger.objects.filter(run_id=self.id).values_list("step", flat=True)
+        return [*find_faults(read(self.journal), rows), *faults]
+
+
+class Trials:
+    """Runs programs, several at a time.
+
+    `advance()` lets runs make progress for a moment. `list_warnings()` returns all that were logged so far.
+    """
+
+    def __init__(self, folder, advance, list_warnings):
+        self.folder = folder
+        self.advance = advance
+        self.list_warnings = list_warnings
+
+    def check(self, programs):
+        """Fail if any of these programs has a fault, and show a small program for each kind of fault."""
+        seeds = defaultdict(dict)  # by kind of fault, each with its first fault
+        for seed, faults in zip(programs, self.run(programs.values()), strict=True):
+            for fault in faults:
+                seeds[fault.kind].setdefault(seed, fault)
+        if failed := {seed for each in seeds.values() for seed in each}:
+            reports = [self.report(programs, faults) for faults in seeds.values()]
+            summary = f"{len(failed)} of {len(programs)} seeds fail. Their journals are in {self.folder}"
+            pytest.fail("\n\n".join([summary, *reports]), pytrace=False)
+        assert not self.list_unexpected_warnings()  # about the worker, and not about one of its runs
+
+    def report(self, programs, faults):
+        seed = min(faults, key=lambda seed: measure(programs[seed]))
+        program, fault = self.shrink(programs[seed], faults[seed])
+        return (
+            f"=== {fault.kind}: {len(faults)} seeds, {list(faults)[:20]}\n"
+            f"Seed {seed} shrinks to:\n{render(program, '    ')}\n{fault.details}\n"
+            f"ASYNCIO_PROGRAM='{json.dumps(program)}'"
+        )
+
+    def shrink(self, program, fault):
+        """Return the smallest program that was found to have the same kind of fault, and its fault."""
+        deadline = time.monotonic() + SHRINK_SECONDS
+        untried = list_reductions(program)
+        while untried and time.monotonic() < deadline:
+            candidates, untried = untried[:CANDIDATES] * TRIES, untried[CANDIDATES:]
+            found = [
+                (candidate, each)
+                for candidate, faults in zip(candidates, self.run(candidates), strict=True)
+                for each in faults
+                if each.kind == fault.kind
+            ]
+            if found:
+                program, fault = min(found, key=lambda pair: measure(pair[0]))
+                untried = list_reductions(program)
+        return program, fault
+
+    def run(self, programs):
+        """Return a list of faults for each program."""
+        unstarted, active, faults = iter(programs), {}, {}
+        while True:
+            for program in islice(unstarted, AT_ONCE - len(active)):
+                trial = Trial(program, self.folder)
+                active[trial.id], faults[trial.id] = trial, []
+                trial.send_messages(Status.ENQUEUED)
+            if not active:
+                break
+            self.advance()
+            for run_id, status in WorkflowStatus.objects.filter(pk__in=active).values_list("id", "status"):
+                if status in (Status.SUCCESS, Status.ERROR) or active[run_id].age > LONGEST:
+                    faults[run_id] += active.pop(run_id).judge(status)
+                else:
+                    active[run_id].send_messages(status)
+        for warning in self.list_unexpected_warnings():
+            for run_id in faults.keys() & re.findall(r"[0-9a-f]{32}", warning):
+                faults[run_id].append(Fault("a warning is logged", warning[:500]))
+        return list(faults.values())
+
+    def list_unexpected_warnings(self):
+        return [warning for warning in self.list_warnings() if not EXPECTED_WARNINGS.search(warning)]
