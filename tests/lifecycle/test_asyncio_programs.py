@@ -10,8 +10,7 @@ from tests.lifecycle.workers import GLANCE
 from tests.support.sizes import size
 from tests.workflows.replay.asyncio_trials import Trials, choose_programs
 
-LIFETIMES = (0.3, 2.5)  # the range of seconds for which a worker executes runs
-EVENTS_OF_KILLS = ("executor_lost", "recovered")
+LIFETIMES = (0.2, 1.5)  # the range of seconds for which a worker executes runs
 
 
 class Killer:
@@ -44,11 +43,11 @@ def is_warning(line):
     if not line.startswith("{"):
         return True
     record = json.loads(line)
-    return record["level"].upper() not in ("DEBUG", "INFO") and record.get("event") not in EVENTS_OF_KILLS
+    return record["level"] not in ("DEBUG", "INFO") and record.get("event") != "recovery"
 
 
 def test_programs_replay_exactly_although_their_workers_are_killed(start, tmp_path):
     killer = Killer(start)
     trials = Trials(tmp_path, killer.advance, killer.list_warnings)
-    trials.check(choose_programs(range(5000, size(5100, thorough=5500))))
+    trials.check(choose_programs(range(5000, size(5200, thorough=6000))))
     assert len(killer.workers) > 1

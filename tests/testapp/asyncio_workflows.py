@@ -207,7 +207,7 @@ class Execution:
 
     def check_task(self, task):
         error = None if task.cancelled() else task.exception()
-        if isinstance(error, Exception) and not isinstance(error, MemberError | FirstAttemptError):
+        if isinstance(error, Exception) and not isinstance(error, MemberError):
             self.note("crashes", "a task", repr(error))
 
     async def join_tasks(self):
@@ -367,14 +367,17 @@ class Execution:
         # A retry repeats the calls that were cancelled just before the failure, so put a step in between.
         await self.join_tasks()
         await self.react(node, "the tasks have ended")
+        async with asyncio.TaskGroup() as group:
+            group.create_task(self.fail(node))
+            tasks = [group.create_task(self.run(part)) for part in node["parts"]]
+        return self.see(node, join(map(describe, tasks)))
+
+    async def fail(self, node):
         try:
-            async with asyncio.TaskGroup() as group:
-                group.create_task(fail_in_first_attempt(self.journal, node))
-                tasks = [group.create_task(self.run(part)) for part in node["parts"]]
-        except* FirstAttemptError:
+            await fail_in_first_attempt(self.journal, node)
+        except FirstAttemptError:
             self.note("fails the run", get_label(node))
             raise
-        return self.see(node, join(map(describe, tasks)))
 
     # Timers
 

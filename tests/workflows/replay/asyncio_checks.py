@@ -6,7 +6,7 @@ An execution's trace is what its tasks have called and seen, all in one order.
 from __future__ import annotations
 
 from collections import Counter
-from itertools import takewhile
+from itertools import dropwhile, takewhile
 from typing import NamedTuple
 
 CONTEXT = 4  # the number of entries that are shown before a difference
@@ -25,8 +25,11 @@ def find_faults(entries, rows):
     executions = split_executions(entries)
     yield from check_replays(executions)
     yield from check_results(entries)
-    yield from check_repetitions(entries)
-    yield from check_rows(entries, executions, Counter(rows))
+    yield from check_callbacks(entries, Counter(rows))
+    repeated = list_calls_after_failure(executions)
+    kept = [entry for entry in entries if entry.label not in repeated]
+    yield from check_repetitions(kept)
+    yield from check_rows(kept, executions, Counter(label for label in rows if label not in repeated))
     for execution in executions:
         yield from check_suspension(execution)
     yield from (Fault("a task crashes", each.value) for each in entries if each.event == "crashes")
@@ -42,6 +45,16 @@ def split_executions(entries):
 
 def has_event(execution, *events):
     return any(entry.event in events for entry in execution)
+
+
+def list_calls_after_failure(executions):
+    """Return the labels of the calls that began after the run's failure, all of which a retry repeats."""
+    return {
+        entry.label
+        for execution in executions
+        for entry in dropwhile(lambda entry: entry.event != "fails the run", execution)
+        if entry.event == "is called"
+    }
 
 
 def get_trace(execution):
@@ -112,10 +125,11 @@ def check_rows(entries, executions, rows):
     expected |= {entry.label: 1 for entry in entries if entry.event == "returns"}
     for label, count in expected.items():
         if label.startswith("atomic_step") and rows[label] != count:
-            kind = (
-                "an atomic step is booked twice" if rows[label] > 1 else "an atomic step has the wrong effect"
-            )
-            yield Fault(kind, f"{label} has {rows[label]} rows instead of {count}")
+            kind = "is booked twice" if rows[label] > 1 else "has the wrong effect"
+            yield Fault(f"an atomic step {kind}", f"{label} has {rows[label]} rows instead of {count}")
+
+
+def check_callbacks(entries, rows):
     for label, count in Counter(entry.label for entry in entries if entry.event == "calls back").items():
         if count > rows[label]:
             yield Fault("a callback runs without a commit", f"{label}: {count} calls, {rows[label]} rows")

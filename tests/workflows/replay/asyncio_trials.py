@@ -27,14 +27,14 @@ from tests.testapp.models import Ledger
 from tests.workflows.replay.asyncio_checks import Fault, find_faults, has_event, split_executions
 from tests.workflows.replay.asyncio_programs import generate, list_reductions, measure, render, walk
 
-AT_ONCE = 12  # runs; with many more, the load would decide the races, and not the programs' durations
+AT_ONCE = 20  # runs; with many more, the load would decide the races, and not the programs' durations
 LONGEST = 40  # seconds for one run
 TRIES = 6  # runs of each candidate while shrinking, since a race may go either way
 CANDIDATES = 6  # how many are tried together
 SHRINK_SECONDS = float(os.environ.get("ASYNCIO_SHRINK", "20"))
 
 # The failures that programs make on purpose, and the effects of a busy machine.
-EXPECTED_WARNINGS = re.compile(r"StepError|FirstAttemptError|blocked_loop")
+EXPECTED_WARNINGS = re.compile(r"StepError|FirstAttemptError|to be retried: .* in fail_once|blocked_loop")
 
 
 def choose_programs(seeds):
