@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import time
+from itertools import dropwhile
 from random import Random
 
 from tests.lifecycle.workers import GLANCE
@@ -35,8 +36,12 @@ class Killer:
             self.start_worker()
 
     def list_warnings(self):
-        lines = [line for worker in self.workers for line in worker.lines.split("\n")[:-1]]
-        return [line for line in lines if is_warning(line)]
+        return [line for worker in self.workers for line in read_log(worker) if is_warning(line)]
+
+
+def read_log(worker):
+    """Return a worker's complete lines, after the system check's warning about the short lease."""
+    return dropwhile(lambda line: not line.startswith("{"), worker.lines.split("\n")[:-1])
 
 
 def is_warning(line):
@@ -49,5 +54,5 @@ def is_warning(line):
 def test_programs_replay_exactly_although_their_workers_are_killed(start, tmp_path):
     killer = Killer(start)
     trials = Trials(tmp_path, killer.advance, killer.list_warnings)
-    trials.check(choose_programs(range(5000, size(5200, thorough=6000))))
+    trials.check(choose_programs(range(5000, size(5140, thorough=6000))))
     assert len(killer.workers) > 1

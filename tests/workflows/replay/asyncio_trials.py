@@ -34,7 +34,9 @@ CANDIDATES = 6  # how many are tried together
 SHRINK_SECONDS = float(os.environ.get("ASYNCIO_SHRINK", "20"))
 
 # The failures that programs make on purpose, and the effects of a busy machine.
-EXPECTED_WARNINGS = re.compile(r"StepError|FirstAttemptError|to be retried: .* in fail_once|blocked_loop")
+EXPECTED_WARNINGS = re.compile(
+    r"attempt 1 of 1: \S*(Step|FirstAttempt)Error|to be retried: .* in fail_once|blocked_loop"
+)
 
 
 def choose_programs(seeds):
@@ -117,7 +119,8 @@ class Trials:
             reports = [self.report(programs, faults) for faults in seeds.values()]
             summary = f"{len(failed)} of {len(programs)} seeds fail. Their journals are in {self.folder}"
             pytest.fail("\n\n".join([summary, *reports]), pytrace=False)
-        assert not self.list_unexpected_warnings()  # about the worker, and not about one of its runs
+        if warnings := self.list_unexpected_warnings():
+            pytest.fail("\n".join(["These warnings name no run:", *warnings[:10]]), pytrace=False)
 
     def report(self, programs, faults):
         seed = min(faults, key=lambda seed: measure(programs[seed]))
