@@ -410,9 +410,7 @@ class Execution:
         task, seconds = self.start(node["parts"][0]), get_seconds(node)
         while not task.done():
             await asyncio.sleep(seconds)
-            seconds = min(
-                seconds * 2, 1
-            )  # Keep the history short, and let the run stay suspended for a while.
+            seconds *= 2  # Otherwise polling runs could keep a drain() busy, and no message would be sent.
             self.see(node, describe(task))
         return describe(task)
 
