@@ -38,7 +38,7 @@ def drained(tmp_path, caplog):
 
 
 def test_a_few_programs_replay_exactly_in_a_worker(in_worker):
-    in_worker.check(choose_programs(range(12)))
+    in_worker.check(choose_programs(range(20, 30)))
 
 
 def test_a_few_programs_replay_exactly_when_drained(drained):
@@ -53,4 +53,4 @@ def test_many_programs_replay_exactly_in_a_worker(in_worker):
 
 @pytest.mark.slow
 def test_many_programs_replay_exactly_when_drained(drained):
-    drained.check(choose_programs(range(3000, size(3030, thorough=3500))))
+    drained.check(choose_programs(range(3000, size(3060, thorough=3500))))
