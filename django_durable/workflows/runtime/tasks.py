@@ -212,7 +212,8 @@ def suspend_soon(context: WorkflowContext) -> None:
 
 def _suspend_if_waiting(context: WorkflowContext) -> None:
     branches = context.branches
-    if not branches.waits or len(branches.waits) != branches.running or branches.left_for is not None:
+    is_waiting = branches.waits and len(branches.waits) == branches.running
+    if not is_waiting or branches.left_for is not None or context.is_over:
         return
     context.deliveries.wake_order.leave_all()
     # A task that is waiting for a thread may yet make more durable calls. The next poll decides again.
