@@ -254,7 +254,20 @@ EXECUTION = {
         inserts=True,
     ),
     "insert_cancelled_call": Wanted(
-        {**GIVEN_UP, "output": "{}", "error": "late", "seconds": 1.0, "key": None}, 200
+        {
+            **GIVEN_UP,
+            "output": "{}",
+            "error": "late",
+            "seconds": 1.0,
+            "key": None,
+            "is_wait": True,
+            "headers": "{}",
+        },
+        200,
+    ),
+    "insert_timers": Wanted(
+        {**GIVEN_UP, "steps": "{-7}", "keys": "{key}", "outputs": "{null}", "headers": '{"min_format": 7}'},
+        200,
     ),
     "delete_cancelled_call": Wanted(GIVEN_UP),
     "update_used_by_agents": Wanted({"id": IDS[0], "token": TOKEN, "usage": "{}"}),
@@ -281,7 +294,7 @@ EXECUTION = {
     ),
     "select_steps_of_runs": Wanted({"ids": ["ended7", "ended9"], "most": 21, "large": 2000}, 40, sorts=True),
     "select_steps": Wanted({"id": "ended7", "mark": 0, "large": 100_000}, 20, sorts=True),
-    "select_recorded_steps": Wanted({"id": "ended7", "steps": "{1,2}"}, 20, sorts=True),
+    "select_recorded_steps": Wanted({"id": "ended7", "steps": "{1,2}", "cancelled": "{2}"}, 20, sorts=True),
     "select_steps_checksum": Wanted({"id": "ended7", "mark": 5}, 20),
     "update_retry_later": Wanted(
         {
@@ -299,7 +312,10 @@ EXECUTION = {
     "delete_starts_taken_back": Wanted({"ids": IDS, "tokens": TOKENS}, 900, sorts=True),
 }
 WAITS = {
-    "update_step_ended": Wanted({"id": IDS[0], "token": TOKEN, "step": 1}),
+    "update_step_ended": Wanted({"id": IDS[0], "token": TOKEN, "step": 1, "fingerprints": None}),
+    "select_wait_ends": Wanted(
+        {"kinds": ["message", "event", "result"], "runs": IDS[:3], "keys": ["topic", "key", ""]}, sorts=True
+    ),
     "update_sleep_ended": Wanted({"id": IDS[0], "token": TOKEN, "step": 1, "until": 1.0}),
     "lock_waits": Wanted(SUSPENDED, 900),
     "update_suspended": Wanted(SUSPENDED, 900),
@@ -405,7 +421,8 @@ NOT_EXPLAINED = {
     "select_reclaimed_runs": "reads the runs that have a worker, and others up to a bound",
     "select_interrupted_runs": "reads the runs that have a worker, for a health check",
     **dict.fromkeys(
-        ("update_run_times", "update_start_times", "update_step_times"), "in tests, time passes for all rows"
+        ("update_run_times", "update_start_times", "update_step_times", "update_message_times"),
+        "in tests, time passes for all rows",
     ),
     "select_queues_at_work": "counts what stands in line, up to a bound",
     "select_queued_by_limit_key": "counts what stands in line, up to a bound",

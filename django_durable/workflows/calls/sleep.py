@@ -140,7 +140,8 @@ def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
         context.await_writes()
     yield from sleep_until(context, until)
     if context.numbering.is_concurrent and not context.deliveries.has(number) and not context.is_dry_run:
-        yield Pause(0)  # A replay begins on the event loop. Yielding moves the write below to a thread.
+        if _only_replays(context, number):
+            yield Pause(0)  # The call is on the event loop. Yielding moves the write below to a thread.
         # Record when the sleep ended, so that a replay can order it among the calls of other branches.
         params = {"step": number, "until": until}
         context.commit(Change(context.fence, "update_sleep_ended", params, recorded_step=number))

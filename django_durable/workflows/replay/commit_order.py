@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from itertools import count
 from typing import Any
 
+from django_durable.core.record_names import GIVEN_UP
 from django_durable.database import statements
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Change, Children, Receipt, Write
@@ -31,12 +32,17 @@ def get_recorded_step(write: Write) -> int | None:
     return None
 
 
+def is_cancellation(write: Write) -> bool:
+    return isinstance(write, Change) and write.params.get("name") == GIVEN_UP
+
+
 class CommitOrder:
     """Gives an asyncio task the next position when its call's result is recorded. Thread-safe."""
 
     def __init__(self) -> None:
         self._tasks: dict[int, Task] = {}  # the tasks that are making calls, by step number
-        self._submitted: dict[int, None] = {}  # the steps that the writer has yet to answer, in order
+        # The steps that the writer has yet to answer, in order, and whether each write is a cancellation.
+        self._submitted: dict[int, bool] = {}
         self._positions: OrderedDict[Task, int] = OrderedDict()  # ascending
         self._counter = count()
         self._lock = threading.Lock()
@@ -55,17 +61,21 @@ class CommitOrder:
         step = get_recorded_step(receipt.write)
         if step is not None:
             with self._lock:
-                self._submitted[step] = None
+                self._submitted[step] = is_cancellation(receipt.write)
             receipt.before_done = lambda: self._settle(step, is_recorded=receipt.answer not in (None, []))
 
     def add_joined(self, run_id: str, step: int, using: str) -> None:
         """Track a checkpoint that was just inserted in the caller's own transaction, which is still open."""
         with self._lock:
-            submitted = list(self._submitted)
+            submitted = self._submitted.copy()
         if submitted:
             # The writer may have committed some of these without having answered yet. The others will come
             # later, because this transaction has locked the run.
-            params = {"id": run_id, "steps": statements.plain_array(submitted)}
+            params = {
+                "id": run_id,
+                "steps": statements.plain_array(submitted),
+                "cancelled": statements.plain_array([each for each in submitted if submitted[each]]),
+            }
             for (earlier,) in statements.fetch("select_recorded_steps", params, using):
                 self._settle(earlier, is_recorded=True)
         with self._lock:

@@ -60,6 +60,9 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
         run = function_here.get() or (None if context is None else context.get(function_here))
         if run is not None:
             run.deliveries.callbacks += 1
+            # asyncio.timeout() skips its timer if the deadline has passed, which a replay may see otherwise.
+            if isinstance(getattr(callback, "__self__", None), asyncio.Timeout):
+                return self.call_at(self.time(), callback, *args, context=context)
         return super().call_soon(callback, *args, context=context)
 
     def call_at(

@@ -50,6 +50,14 @@ async def time_out(seconds):
         return await do("too late")
 
 
+async def miss_a_deadline(seconds):
+    try:
+        async with asyncio.timeout_at(asyncio.get_running_loop().time() + seconds - 1):
+            await hang()
+    except TimeoutError:
+        return await do("too late")
+
+
 async def wait_for_a_step(seconds):
     try:
         await asyncio.wait_for(hang(), seconds)
@@ -84,7 +92,7 @@ async def call_later(seconds):
     return await do("too late")
 
 
-WAYS = [time_out, wait_for_a_step, wait_for_a_task, wait_for_a_lock, sleep_first, call_later]
+WAYS = [time_out, miss_a_deadline, wait_for_a_step, wait_for_a_task, wait_for_a_lock, sleep_first, call_later]
 
 
 def enqueue_with_a_replay(way, *, first, later):
