@@ -24,7 +24,9 @@ class Killer:
         self.start_worker()
 
     def start_worker(self):
-        self.workers.append(self.start("--format=json", "--poll-interval=0.05", "--no-scheduler"))
+        options = "--format=json", "--poll-interval=0.05", "--no-scheduler"
+        # A run in a long asyncio.sleep() is present at many kills, and would be blamed for them.
+        self.workers.append(self.start(*options, DURABLE_MAX_RECOVERY_ATTEMPTS="10000"))
         self.workers[-1].executor()
         self.deadline = time.monotonic() + self.random.uniform(*LIFETIMES)
 

@@ -33,6 +33,7 @@ from tests.releases.mixed.workflows import (
     buy,
     once,
     rounds,
+    timed,
     waits,
 )
 from tests.releases.old_code import PREVIOUS
@@ -142,6 +143,18 @@ def test_a_worker_of_the_previous_release_skips_runs_of_a_newer_format(worker):
     shift(3600)
     drain()
     assert {run.result() for run in (woken, *newer)} == {TODAY}
+
+
+def test_a_worker_of_the_previous_release_skips_a_run_that_has_recorded_a_timer(worker):
+    run = timed.enqueue()
+    drain()
+    send(run, None)
+    with worker(PREVIOUS):
+        until(lambda: run.record.wake_at > run.record.updated_at)
+    assert run.status == "WAITING"
+    shift(600)
+    drain()
+    assert run.result() == TODAY
 
 
 def test_a_worker_of_release_0_4_skips_a_task_that_needs_a_reused_process(worker, settings):

@@ -80,6 +80,13 @@ def blocking(price):
     return releases
 
 
+@workflow(name="mixed.timed")
+async def timed():
+    async with asyncio.timeout(3600):
+        await arecv()
+    return await book.acall("timed")
+
+
 @workflow(name="mixed.branches")
 async def branches():
     async def branch(topic):
