@@ -16,3 +16,5 @@ if "DURABLE_POOL" in os.environ:
     DATABASES["default"].setdefault("OPTIONS", {})["pool"] = True  # noqa: F405
 if "DURABLE_REPLICA" in os.environ:
     DATABASES["replica"] = DATABASES["default"].copy()  # noqa: F405
+if "DURABLE_MAX_RECOVERY_ATTEMPTS" in os.environ:
+    DURABLE["MAX_RECOVERY_ATTEMPTS"] = int(os.environ["DURABLE_MAX_RECOVERY_ATTEMPTS"])

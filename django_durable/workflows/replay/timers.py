@@ -27,7 +27,7 @@ from django_durable.core.run import Run
 from django_durable.database.statements import plain_array, text_array
 from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.runs.writes import Change
-from django_durable.workflows.replay.branches import Branches
+from django_durable.workflows.replay.branches import CHECK_INTERVAL, Branches
 from django_durable.workflows.replay.numbering import Numbering, TaskScope, current_task
 
 # The records of timers count down from this step number, far from those of failed attempts.
@@ -211,7 +211,7 @@ class Timers:
             del self._due[key]
             if context.branches.is_at_gate_within(timer.scope):
                 # A pause or a shutdown must not make a step time out, so the timer starts over.
-                timer.set_alarm(timer.loop.time() + timer.delay)
+                timer.set_alarm(timer.loop.time() + max(timer.delay, CHECK_INTERVAL))
                 continue
             self._set_record(key, context.estimate_time(), after=self._last_call)
             keys.append(key)
