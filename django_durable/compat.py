@@ -16,14 +16,14 @@ import threading
 from collections.abc import Callable, Coroutine, Iterable, Iterator
 from concurrent.futures import Executor
 from contextlib import AbstractContextManager, contextmanager
-from contextvars import Context, Token, copy_context
+from contextvars import Context, Token
 from itertools import dropwhile, islice, pairwise
 from pathlib import Path
 from traceback import walk_tb
 from types import FrameType
 from typing import Any, NamedTuple
 
-from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext, _restore_context
+from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
 from django.db import connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.models.deletion import Collector
@@ -141,6 +141,12 @@ def get_awaited_future(task: asyncio.Task[Any]) -> object:
     return getattr(task, "_fut_waiter", None)
 
 
+def list_timer_contexts(loop: asyncio.AbstractEventLoop) -> list[Context] | None:
+    """Return the contexts of a loop's pending timers, or None for a loop such as uvloop's that hides them."""
+    timers = getattr(loop, "_scheduled", None)
+    return None if timers is None else [timer._context for timer in timers if not timer.cancelled()]
+
+
 def ends_sleep(callback: Callable[[], object]) -> bool:
     """Return whether a timer's callback, wrapped in a `partial`, ends an `asyncio.sleep()`."""
     return getattr(getattr(callback, "func", None), "__name__", "") == "_set_result_unless_cancelled"
@@ -222,11 +228,6 @@ def get_waiting_loop() -> asyncio.AbstractEventLoop | None:
     return (
         loop if loop is not None and loop.is_running() and state.main_event_loop_pid == os.getpid() else None
     )
-
-
-def adopt_locals() -> None:
-    """Make the values of asgiref's `Local` objects visible, in a context that came from another thread."""
-    _restore_context(copy_context())
 
 
 def is_temporary_loop(loop: asyncio.AbstractEventLoop) -> bool:

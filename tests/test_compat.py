@@ -10,7 +10,7 @@ import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
-from contextvars import ContextVar
+from contextvars import Context, ContextVar
 from functools import partial
 from io import StringIO
 
@@ -116,6 +116,27 @@ def test_the_await_chain_of_an_asyncio_task_ends_at_the_future_that_it_waits_for
         return [frame.f_code.co_name for _, frame in compat.walk_awaits(task)]
 
     assert asyncio.run(main()) == ["waiting", "wait"]
+
+
+def test_the_contexts_of_pending_timers_are_found():
+    context = Context()
+
+    async def main():
+        loop = asyncio.get_running_loop()
+        loop.call_later(60, print, context=context)
+        loop.call_later(60, print).cancel()
+        return compat.list_timer_contexts(loop)
+
+    (found,) = asyncio.run(main())
+    assert found is context
+
+
+def test_a_thread_knows_the_event_loop_that_is_waiting_for_it():
+    async def main():
+        return await sync_to_async(compat.get_waiting_loop)() is asyncio.get_running_loop()
+
+    assert asyncio.run(main())
+    assert compat.get_waiting_loop() is None
 
 
 def test_the_timer_of_a_sleep_is_told_apart_from_that_of_a_timeout():

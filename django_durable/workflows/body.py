@@ -89,6 +89,7 @@ class Body:
             may_query = not is_plain or required_schema.get() is not None
             args, kwargs = await threads.in_thread(self._decode) if may_query else self._decode()
             context.threads.add(threading.get_ident())
+            threads.track_temporary_loop()
             context.call_variables = copy_context()
             try:
                 with tasks_as_branches(context):

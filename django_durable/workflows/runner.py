@@ -18,6 +18,9 @@ from functools import partial
 from typing import Any
 from weakref import WeakValueDictionary
 
+from asgiref.sync import async_to_sync
+
+from django_durable import compat
 from django_durable.conf import settings
 from django_durable.core.run import (
     ANOTHER_WORKER,
@@ -37,7 +40,7 @@ from django_durable.database.locks import wait_for_write
 from django_durable.database.logins import LockedOut
 from django_durable.database.losses import forget_losses
 from django_durable.database.retry import retry_on_outage
-from django_durable.exceptions import Refused, Superseded, WorkerStopping, WorkflowParked
+from django_durable.exceptions import Refused, Superseded, Suspended, WorkerStopping, WorkflowParked
 from django_durable.instrumentation import Span, get_sentry_scope, report, use_sentry_scope
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
@@ -53,7 +56,7 @@ from django_durable.workflows.follow_ups import bring_up_to_date, is_outdated
 from django_durable.workflows.outcome import Deferrals, conclude
 from django_durable.workflows.replay.history import HistoryCache, read_topics
 from django_durable.workflows.runtime.context import AwaitOnLoop, WorkflowContext
-from django_durable.workflows.runtime.event_loop import call_on_new_loop
+from django_durable.workflows.runtime.event_loop import OwnLoopNeeded, WorkflowLoop, call_on_new_loop
 from django_durable.workflows.runtime.guards import watch_connections
 from django_durable.workflows.runtime.threads import in_thread
 from django_durable.workflows.steps.call import call_step
@@ -259,8 +262,7 @@ class Runner:
         declaration = workflows.get(execution.run.name)
         forget_losses(self.using)
         if declaration.is_async:
-            watch_connections()  # The workflow's queries run on this thread.
-            return call_on_new_loop(partial(self._acall, execution))
+            return self._call_on_loop(execution)
         history = self._read_history(execution.run) if execution.history is None else execution.history
         context = None
         open_blocks = 0 if self.in_worker else depth(self.using)
@@ -285,6 +287,17 @@ class Runner:
             history = self._read_history(execution.run)
         return NoLongerOwned()
 
+    def _call_on_loop(self, execution: Execution) -> Outcome:
+        """Call an async workflow from sync code, as `drain()` does. Its queries run on this thread."""
+        watch_connections()
+        if compat.get_waiting_loop() is not None:
+            # Use the loop of the async test if possible, because the project's clients may be bound to it.
+            with suppress(OwnLoopNeeded):
+                return async_to_sync(self._acall)(execution)
+            execution.run = execution.run._replace(has_history=True)
+            execution.history = None
+        return call_on_new_loop(partial(self._acall, execution))
+
     async def _acall(self, execution: Execution) -> Outcome:
         """Call an async workflow until it has an outcome; see `_call`. Database work runs on a thread."""
         run = execution.run
@@ -298,6 +311,9 @@ class Runner:
         while not execution.is_stopped:
             context = self._create_context(execution, history, context)
             context.is_async = True
+            context.is_on_other_loop = not isinstance(asyncio.get_running_loop(), WorkflowLoop)
+            if context.is_on_other_loop and context.deliveries.timers.has_expired_record():
+                raise OwnLoopNeeded
             if topics is not None:
                 context.mailbox.topics = topics
             body = Body(context, declaration)
@@ -311,6 +327,8 @@ class Runner:
             except BaseException as raised:
                 error = raised
             try:
+                if context.branches.has_other_timers and isinstance(error, Suspended):
+                    raise OwnLoopNeeded
                 if error is None and serializer.is_plain(value, context.run.serialization):
                     outcome = conclude(body, value)
                 else:

@@ -60,6 +60,7 @@ class Branches:
     leaves: asyncio.Event = field(default_factory=asyncio.Event)
     left_for: Wait | None = None
     deadlines: dict[str, float] = field(default_factory=dict)  # of the timers that were pending at that point
+    has_other_timers: bool = False  # whether some were pending on a loop that doesn't report them
     at_gate: list[TaskScope] = field(default_factory=list)  # the scopes whose steps may not begin yet
     has_cancelled_task: bool = False
     # For each task whose cancellation came too late for its last call, the error and the number of requests
@@ -144,7 +145,7 @@ def _is_wakeable(task: asyncio.Task[Any], *, has_timer: bool) -> bool:
     modules = [compat.get_module_name(frame) for _, frame in list_awaits(task)]
     if not modules or modules[-1] == DRIVER:
         return False
-    is_future = isinstance(compat.get_awaited_future(task), OrderedFuture)
+    is_future = type(compat.get_awaited_future(task)) in (asyncio.Future, OrderedFuture)
     return has_timer or (is_future and modules[-1] not in TASK_WAITS)
 
 

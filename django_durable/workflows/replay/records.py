@@ -8,7 +8,7 @@ the call's value, or a `Raised` tuple holding the call's exception.
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Coroutine, Generator
+from collections.abc import Awaitable, Callable, Generator
 from functools import partial
 from hashlib import sha256
 from typing import Any, NamedTuple
@@ -52,7 +52,7 @@ class AwaitAttempt(NamedTuple):
     """A request to await one attempt of an async step. The reply is the attempt's (value, error)."""
 
     # A function rather than a coroutine, which would never be awaited if the call were cancelled early.
-    begin: Callable[[], Coroutine[Any, Any, tuple[Any, BaseException | None]]]
+    begin: Callable[[], Awaitable[tuple[Any, BaseException | None]]]
     blocking: Callable[[], tuple[Any, BaseException | None]] | None = None  # the sync version of `begin`
 
 

@@ -26,6 +26,7 @@ from django_durable.workflows.replay.wake_order import WakeOrder
 # After this many loop iterations, a workflow function counts as idle even if it is still busy. It may be
 # waiting for the next result in a loop around asyncio.sleep(0).
 MAX_ITERATIONS = 1000
+ITERATIONS_TO_REACT = 24  # a generous guess, for a loop that doesn't count the function's callbacks
 NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
 
 # A replayed result is ordered by its index in the history. These are the orders of other waiters.
@@ -80,6 +81,7 @@ class ResultOrder:
         self._loading: dict[asyncio.Task[Any] | None, int] = {}  # the index that each task is replaying
         self._to_cancel: set[int] = set()  # the indexes of calls that the workflow has yet to cancel again
         self._timer_position: int | None = None  # the position of the timers that are due
+        self._least_iterations = ITERATIONS_TO_REACT if context.is_on_other_loop else 1
         self._is_scheduled = False
         self._skip_timer: asyncio.TimerHandle | None = None
         self._own_context = Context()  # The callbacks of this class don't count as the workflow's.
@@ -185,16 +187,17 @@ class ResultOrder:
             await waiter.wait(on_cancel)
         return not self._undelivered
 
-    def call_when_idle(self, callback: Callable[[], None], iterations: int = MAX_ITERATIONS) -> None:
+    def call_when_idle(self, callback: Callable[[], None], iterations: int = 0) -> None:
         """Call `callback` after a loop iteration in which the workflow function has scheduled nothing."""
-        arguments = callback, self.callbacks, iterations
+        arguments = callback, self.callbacks, iterations + 1
         asyncio.get_running_loop().call_soon(self._call_if_idle, *arguments, context=self._own_context)
 
     def _call_if_idle(self, callback: Callable[[], None], callbacks: int, iterations: int) -> None:
-        if callbacks == self.callbacks or not iterations:
+        is_idle = callbacks == self.callbacks and iterations >= self._least_iterations
+        if is_idle or iterations == MAX_ITERATIONS:
             callback()
         else:
-            self.call_when_idle(callback, iterations - 1)
+            self.call_when_idle(callback, iterations)
 
     def schedule(self) -> None:
         """Deliver the next result or timer as soon as the workflow function is idle."""

@@ -45,6 +45,7 @@ class AsyncExecution(Protocol):
     timer_records: Sequence[StoredCheckpoint]
     calls: int
     in_worker: bool
+    is_on_other_loop: bool
 
     @property
     def numbering(self) -> Numbering: ...
@@ -150,6 +151,10 @@ class Timers:
     def has_turn(self) -> bool:
         """Whether a timer must fire before the workflow function receives another result."""
         return bool(self._next)
+
+    def has_expired_record(self) -> bool:
+        now = self._context.estimate_time()
+        return any(record.until <= now for record in self._records.values())
 
     def start(self, scope: TaskScope, when: float, callback: Callable[[], object], context: Context) -> Timer:
         """Start a timer that calls `callback` in `context`. `when` is a time on the event loop's clock."""

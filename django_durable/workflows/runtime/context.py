@@ -230,6 +230,7 @@ class WorkflowContext:
     is_async: bool = False
     atomic_depth: int = 0  # how many atomic blocks were open before the body began, as in a test
     _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
+    is_on_other_loop: bool = False  # whether it runs on an async test's loop, which reports nothing
     call_variables: Context | None = None  # the context variables of an async body's background tasks
 
     # What the worker provides

@@ -44,7 +44,6 @@ from django_durable.workflows.runtime.context import (
     function_here,
     required,
 )
-from django_durable.workflows.runtime.event_loop import await_on_step_loop
 from django_durable.workflows.runtime.guards import expect_await, warn_if_thread_of_body
 from django_durable.workflows.runtime.threads import (
     await_uncancellable,
@@ -401,7 +400,7 @@ async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowCont
 
 async def _await(context: WorkflowContext | None, request: Any, cancellation: Cancellation) -> Any:
     if isinstance(request, AwaitAttempt):
-        return await await_on_step_loop(request.begin)
+        return await request.begin()
     if isinstance(request, OnLoop):
         return await request(cancellation)
     if isinstance(request, Commit):

@@ -8,8 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import threading
-from collections.abc import Awaitable, Callable, Coroutine
-from concurrent.futures import Future
+from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from contextvars import Context, copy_context
 from functools import partial
@@ -29,10 +28,13 @@ R = TypeVar("R")
 Ts = TypeVarTuple("Ts")
 
 
+class OwnLoopNeeded(Exception):
+    """Raised if a run on the event loop of an async test has timers that only a `WorkflowLoop` can keep."""
+
+
 class WorkflowLoop(asyncio.SelectorEventLoop):
     """An event loop for async workflows and their steps."""
 
-    step_loop: asyncio.AbstractEventLoop | None = None  # the loop for async steps, if it isn't this one
     _has_ended = False
 
     def __init__(self) -> None:
@@ -105,12 +107,10 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
 def call_on_new_loop(function: Callable[[], Coroutine[Any, Any, R]]) -> R:
     """Call an async function on a temporary `WorkflowLoop`, and execute its queries on the calling thread.
 
-    This is for code outside a worker, such as `drain()`. If an async test is waiting for the caller, async
-    steps run on the test's loop, because its clients may be bound to it.
+    This is for code outside a worker, such as `drain()`.
     """
     loop = WorkflowLoop()
     loop.set_default_executor(TrackedThreads())
-    loop.step_loop = _find_step_loop()
     thread = threading.Thread(target=loop.serve, name="durable-event-loop", daemon=True)
     thread.start()
     try:
@@ -121,11 +121,6 @@ def call_on_new_loop(function: Callable[[], Coroutine[Any, Any, R]]) -> R:
         thread.join()
 
 
-def _find_step_loop() -> asyncio.AbstractEventLoop | None:
-    loop = compat.get_waiting_loop()
-    return loop.step_loop if isinstance(loop, WorkflowLoop) else loop
-
-
 async def _await_and_clean_up(function: Callable[[], Coroutine[Any, Any, R]]) -> R:
     try:
         return await function()
@@ -134,28 +129,3 @@ async def _await_and_clean_up(function: Callable[[], Coroutine[Any, Any, R]]) ->
         for task in others:
             task.cancel()
         await wait_uncancellable(others)
-
-
-def await_on_step_loop(attempt: Callable[[], Coroutine[Any, Any, R]]) -> Awaitable[R]:
-    """Call an attempt of an async step on the loop that is meant for it. See `call_on_new_loop()`."""
-    step_loop = getattr(asyncio.get_running_loop(), "step_loop", None)
-    return attempt() if step_loop is None else _await_on(step_loop, attempt)
-
-
-async def _await_on(loop: asyncio.AbstractEventLoop, attempt: Callable[[], Coroutine[Any, Any, R]]) -> R:
-    started: Future[asyncio.Task[R]] = Future()
-    ended: Future[None] = Future()
-
-    def start() -> None:
-        compat.adopt_locals()
-        started.set_result(loop.create_task(attempt()))
-        started.result().add_done_callback(lambda _: ended.set_result(None))
-
-    loop.call_soon_threadsafe(start)
-    done = asyncio.wrap_future(ended)
-    while not done.done():
-        try:
-            await asyncio.wait([done])
-        except asyncio.CancelledError:  # Pass it on, and wait for the step to clean up.
-            loop.call_soon_threadsafe(lambda: started.result().cancel())
-    return started.result().result()

@@ -26,6 +26,7 @@ from django_durable.workflows.runtime import gate, guards
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
+    function_here,
     step_here,
 )
 
@@ -229,6 +230,9 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
         waits = [*waits, gate.build_wait(context, awaited)] if timers.pending else waits
     else:
         branches.deadlines = timers.list_deadlines()
+    if context.is_on_other_loop:
+        found = compat.list_timer_contexts(asyncio.get_running_loop())
+        branches.has_other_timers = found is None or any(each.get(function_here) is context for each in found)
     branches.left_for = Wait.joined(waits)
     context.broken_by = context.broken_by or Suspended(branches.left_for)
     # Otherwise asyncio.wait(), for example, would return as soon as the calls raise Suspended.

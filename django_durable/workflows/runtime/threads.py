@@ -19,6 +19,7 @@ from weakref import WeakKeyDictionary, ref
 
 from asgiref.sync import sync_to_async
 
+from django_durable import compat
 from django_durable.database import tenants
 from django_durable.database.retry import remember_outage
 from django_durable.exceptions import ControlFlow, GivenUp
@@ -52,6 +53,13 @@ class TrackedThreads(tenants.TenantThreadPool):
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         return track_call(super().submit(function, *args, **kwargs))
+
+
+def track_temporary_loop() -> None:
+    """Make the run wait for its `asyncio.to_thread()` calls on a temporary event loop, as used in tests."""
+    loop = asyncio.get_running_loop()
+    if compat.is_temporary_loop(loop):
+        loop.set_default_executor(TrackedThreads())
 
 
 async def wait_for_threads(context: WorkflowContext) -> None:

@@ -64,7 +64,6 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import adrive, perform, record_loss
-from django_durable.workflows.runtime.event_loop import await_on_step_loop
 from django_durable.workflows.runtime.gate import pass_gate
 from django_durable.workflows.runtime.guards import warn_about_arguments
 from django_durable.workflows.runtime.tasks import suspend_or_linger
@@ -172,7 +171,7 @@ class RecordedStepCall(StepCall):
             for wait in pass_gate(context):
                 await suspend_or_linger(context, wait)
         self.restart_clock()
-        value, error = await await_on_step_loop(self.attempt_async)
+        value, error = await self.attempt_async()
         # Only a worker's writer takes a checkpoint without blocking.
         if not (
             error is None and context.in_worker and serializer.is_plain(value, context.run.serialization)

@@ -5,10 +5,9 @@ from __future__ import annotations
 import asyncio
 
 import pytest
-from asgiref.sync import async_to_sync
-from django.utils import translation
+from asgiref.sync import async_to_sync, sync_to_async
 
-from django_durable import Status, arecv, asleep, control, send, step, workflow
+from django_durable import Status, arecv, asend, asleep, control, send, step, workflow
 from django_durable.core.record_names import ASYNCIO_TIMER
 from django_durable.models import StepOutput
 from django_durable.testing import adrain, drain, fail_step, shift
@@ -388,25 +387,27 @@ def test_a_loop_of_short_sleeps_does_not_keep_a_waiting_run_in_its_slot(settings
     assert run.status == Status.WAITING
 
 
-def test_an_async_test_shares_its_event_loop_and_language_with_steps_but_gets_durable_timers():
+@pytest.mark.parametrize("is_in_time", [True, False])
+def test_an_async_test_keeps_its_own_event_loop_for_steps_unless_a_timer_has_expired(is_in_time):
     @step
-    async def describe():
-        return asyncio.get_running_loop() is seen[0], translation.get_language()
+    async def is_on_test_loop():
+        return asyncio.get_running_loop() is seen[0]
 
     @workflow
     async def approve():
-        done.append(await describe())
-        await time_out(0.01)
-        await recv_in_a_timeout()
+        before = await is_on_test_loop()
+        try:
+            answer = await recv_in_a_timeout()
+        except TimeoutError:
+            answer = "too late"
+        return [before, answer, await is_on_test_loop()]
 
     async def test():
         seen.append(asyncio.get_running_loop())
         await adrain()
+        await (asend(run, "approved") if is_in_time else sync_to_async(shift)(HOUR))
+        await adrain()
 
-    with translation.override("de"):
-        run = approve.enqueue()
+    run = approve.enqueue()
     async_to_sync(test)()
-    assert done == [(True, "de"), "hang", "too late"]
-    shift(HOUR)
-    drain()
-    assert run.status == Status.ERROR
+    assert run.result() == [True, "approved" if is_in_time else "too late", is_in_time]
