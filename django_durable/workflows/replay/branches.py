@@ -88,16 +88,18 @@ class Branches:
         """Return the workflow's unfinished asyncio tasks, including the one that runs its function."""
         return {task: scope for task, scope in (self.main | self.tasks).items() if not task.done()}
 
-    def list_bystanders(self) -> list[asyncio.Task[Any]]:
-        """Return the tasks that aren't in a durable call, but might continue if those calls raised an error.
+    def list_bystanders(self, timed: Container[asyncio.Task[Any] | None]) -> list[asyncio.Task[Any]]:
+        """Return the tasks that aren't in a durable call, but must not continue once the run is suspended.
 
-        Other tasks that have no part in any call are left out. They may be meant to outlive the workflow.
+        `timed` holds the tasks that have a pending timer, which a replay starts again. Other tasks that have
+        no part in any call are left out. They may be meant to outlive the workflow.
         """
         bystanders = []
         for task, scope in self.get_unfinished().items():
             for _, frame in list_awaits(task)[-1:]:
-                takes_part = scope.has_called or task in self.main or frame.f_code.co_qualname in LOCK_WAITS
-                if takes_part and compat.get_module_name(frame) != DRIVER:
+                takes_part = scope.has_called or task in self.main or task in timed
+                needs_lock = frame.f_code.co_qualname in LOCK_WAITS
+                if (takes_part or needs_lock) and compat.get_module_name(frame) != DRIVER:
                     bystanders.append(task)
         return bystanders
 

@@ -208,7 +208,7 @@ class Fit:
         # Leave out a branch that only waits for a timer or I/O after starting a task that isn't in the
         # history. That task's function may have been renamed, and would then repeat the recorded calls.
         new = self._waiting - {get_branch_name(row.key) for row in context.history.values()}
-        timed = {timer.task for timer in context.deliveries.timers.pending.values()}
+        timed = context.deliveries.timers.get_tasks()
         return context.branches.find_busy() | {
             branch
             for branch in context.branches.find_wakeable(timed).intersection(map(self._find_owner, rows))

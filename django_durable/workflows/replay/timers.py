@@ -152,6 +152,10 @@ class Timers:
         """Whether a timer must fire before the workflow function receives another result."""
         return bool(self._next)
 
+    def get_tasks(self) -> set[asyncio.Task[Any] | None]:
+        """Return the asyncio tasks that have started the pending timers."""
+        return {timer.task for timer in self.pending.values()}
+
     def has_expired_record(self) -> bool:
         now = self._context.estimate_time()
         return any(record.until <= now for record in self._records.values())

@@ -236,7 +236,7 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
     branches.left_for = Wait.joined(waits)
     context.broken_by = context.broken_by or Suspended(branches.left_for)
     # Otherwise asyncio.wait(), for example, would return as soon as the calls raise Suspended.
-    for task in branches.list_bystanders():
+    for task in branches.list_bystanders(timers.get_tasks()):
         branches.cancel_task(task)
     branches.leaves.set()
     branches.check_end()

@@ -366,6 +366,18 @@ def test_a_timer_before_the_repeated_part_of_a_run_is_kept(again):
     assert (run.result(), done) == ("finished", ["too late"])
 
 
+@pytest.mark.django_db(transaction=True)
+def test_a_suspended_run_leaves_no_sleeping_task_in_its_worker(worker):  # noqa: F811
+    @workflow
+    async def approve():
+        seen.append(asyncio.create_task(sleep_first(HOUR)))
+        await arecv()
+
+    worker.start(approve.enqueue())
+    worker.await_ends(1)
+    assert seen[0].cancelled()
+
+
 def test_a_sleep_alone_does_not_suspend_the_run(settings):
     settings.DURABLE = {**settings.DURABLE, "SUSPEND_AFTER": 0.0}
     run = workflow(name="timers.alone")(sleep_first).enqueue(0.05)
