@@ -147,9 +147,27 @@ def list_timer_contexts(loop: asyncio.AbstractEventLoop) -> list[Context] | None
     return None if timers is None else [timer._context for timer in timers if not timer.cancelled()]
 
 
-def ends_sleep(callback: Callable[[], object]) -> bool:
-    """Return whether a timer's callback, wrapped in a `partial`, ends an `asyncio.sleep()`."""
-    return getattr(getattr(callback, "func", None), "__name__", "") == "_set_result_unless_cancelled"
+def find_asyncio_caller(frame: FrameType | None) -> tuple[str, FrameType | None]:
+    """Return the name of the asyncio function whose call has led to `frame`, and the frame of its caller.
+
+    `frame` itself is skipped. The name is "" if the call didn't go through asyncio. The caller is None if the
+    function is the coroutine of a task.
+    """
+    function = ""
+    for each in islice(walk_stack(frame), 1, None):
+        module = get_module_name(each)
+        if each.f_code is asyncio.Handle._run.__code__:
+            break
+        if module.startswith("asyncio."):
+            function = each.f_code.co_name
+        elif not module.startswith("django_durable."):
+            return function, each
+    return function, None
+
+
+def is_called_by_wrap_future() -> bool:
+    """Return whether the caller's caller is `asyncio.wrap_future()`, which `run_in_executor()` uses too."""
+    return sys._getframe(2).f_code is asyncio.wrap_future.__code__
 
 
 def is_called_by_as_completed() -> bool:

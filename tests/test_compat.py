@@ -11,7 +11,6 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from contextvars import Context, ContextVar
-from functools import partial
 from io import StringIO
 
 import pytest
@@ -139,21 +138,28 @@ def test_a_thread_knows_the_event_loop_that_is_waiting_for_it():
     assert compat.get_waiting_loop() is None
 
 
-def test_the_timer_of_a_sleep_is_told_apart_from_that_of_a_timeout():
+def test_a_loop_can_tell_which_function_of_asyncio_has_called_it_and_from_where():
     found = []
 
     class Loop(asyncio.SelectorEventLoop):
         def call_at(self, when, callback, *args, **options):
-            found.append(compat.ends_sleep(partial(callback, *args)))
+            function, caller = compat.find_asyncio_caller(inspect.currentframe())
+            found.append((function, caller and caller.f_code.co_name))
             return super().call_at(when, callback, *args, **options)
 
+        def create_future(self):
+            if compat.is_called_by_wrap_future():
+                found.append("thread")
+            return super().create_future()
+
     async def main():
-        async with asyncio.timeout(60):
-            await asyncio.sleep(0.001)
+        await asyncio.wait_for(asyncio.to_thread(int), 60)
+        await asyncio.create_task(asyncio.sleep(0.001))
+        asyncio.get_running_loop().call_at(0, int)
         return found.copy()
 
     with asyncio.Runner(loop_factory=Loop) as runner:
-        assert runner.run(main()) == [False, True]
+        assert runner.run(main()) == [("wait_for", "main"), "thread", ("sleep", None), ("", "main")]
 
 
 def test_the_call_stack_of_a_query_omits_the_frames_of_execute_wrappers(other):

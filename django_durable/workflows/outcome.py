@@ -16,6 +16,7 @@ from functools import partial
 from typing import Any
 
 from django_durable import exceptions
+from django_durable.conf import settings
 from django_durable.core.run import (
     Cancelled,
     Completed,
@@ -49,7 +50,7 @@ from django_durable.workflows.faults import (
     must_wait_for_deploy,
 )
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
-from django_durable.workflows.runtime.driver import drive
+from django_durable.workflows.runtime.driver import drive, is_draining
 from django_durable.workflows.runtime.guards import has_long_history, warn_about_long_replay, warn_once
 from django_durable.workflows.steps.limits import get_waiting_calls, recheck_limits
 from django_durable.workflows.steps.recovery import wait_to_repeat
@@ -60,6 +61,9 @@ SNOOZED_AFTER_REPLAY = (
     "Snooze, so if their results decide, it will snooze forever. Raise Snooze inside the step, or give the "
     "step max_attempts"
 )
+
+# A loop around a short asyncio.sleep() would keep drain() busy forever, so it stops for this many seconds.
+BREAK_IN_DRAIN = 60.0
 
 DEFERRALS_PER_SECOND = 50
 SHORTEST_DEFERRAL = 5.0
@@ -160,12 +164,15 @@ def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outco
 
 def _add_timers(context: WorkflowContext, wait: Wait) -> Wait:
     """Record the deadlines of the pending asyncio timers, and return a wait that ends at the first one."""
-    deadlines = context.branches.deadlines
-    if not deadlines:
+    timers = context.deliveries.timers
+    if not timers.surviving:
         return wait
-    first, change = context.deliveries.timers.record_pending(deadlines, database_time(context))
+    now = database_time(context)
+    first, change = timers.record_surviving(now)
     if change is not None:
         context.commit(change)
+    if is_draining.get() and first - now < settings().suspend_after:
+        first = now + BREAK_IN_DRAIN
     return Wait.joined([wait, Wait(until=from_microseconds(math.ceil(first * 1_000_000)))])
 
 

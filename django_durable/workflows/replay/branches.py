@@ -59,8 +59,7 @@ class Branches:
     waits: list[Wait] = field(default_factory=list)
     leaves: asyncio.Event = field(default_factory=asyncio.Event)
     left_for: Wait | None = None
-    deadlines: dict[str, float] = field(default_factory=dict)  # of the timers that were pending at that point
-    has_other_timers: bool = False  # whether some were pending on a loop that doesn't report them
+    has_other_timers: bool = False  # whether timers were pending at that point on an async test's loop
     at_gate: list[TaskScope] = field(default_factory=list)  # the scopes whose steps may not begin yet
     has_cancelled_task: bool = False
     # For each task whose cancellation came too late for its last call, the error and the number of requests

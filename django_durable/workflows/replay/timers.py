@@ -5,7 +5,8 @@ replay fires it right after that result, without waiting. A pending timer is rec
 suspended, so that it keeps its deadline.
 
 Timers take no step numbers, so they change neither the ids of children nor idempotency keys. A timer is
-identified by its position between two durable calls of its asyncio task.
+identified by its position between two durable calls of its asyncio task, and by the line that starts it. If
+that line has moved, it is recognized by its duration.
 """
 
 from __future__ import annotations
@@ -17,10 +18,10 @@ import time
 from collections import defaultdict, deque
 from collections.abc import Callable, Coroutine, Iterable, Sequence
 from contextvars import Context
+from types import FrameType
 from typing import Any, ClassVar, NamedTuple, Protocol
 from weakref import proxy
 
-from django_durable import compat
 from django_durable.core.formats import ASYNCIO_HEADERS
 from django_durable.core.record_names import ASYNCIO_TIMER
 from django_durable.core.run import Run
@@ -61,10 +62,25 @@ class AsyncExecution(Protocol):
     async def commit_from_loop(self, change: Change) -> None: ...
 
 
+class Site(NamedTuple):
+    """The place in the code where a timer is started."""
+
+    function: str  # that of asyncio, such as "sleep"
+    line: str
+
+
+def describe_site(function: str, caller: FrameType | None) -> Site:
+    if caller is None:
+        return Site(function, "")
+    code = caller.f_code
+    return Site(function, f"{code.co_name}+{caller.f_lineno - code.co_firstlineno}")
+
+
 class TimerRecord(NamedTuple):
     """What a run's history says about a timer. All fields but `step` are stored as the record's output."""
 
     step: int
+    alias: str  # a second key, made from the duration
     until: float  # the deadline, as a Unix time
     call: int  # the highest step number that had been taken. A rewind to it deletes this record.
     after: int | None = None  # the call that the timer fired after, 0 for none, or None while it is pending
@@ -78,6 +94,8 @@ class TimerRecord(NamedTuple):
 
 class Timer(asyncio.TimerHandle):
     """A timer of a workflow function. When it is due, it waits for its turn before it fires."""
+
+    alias = ""
 
     def __init__(
         self,
@@ -129,6 +147,7 @@ class Timers:
             row.key or "": TimerRecord(row.step, **json.loads(row.output or "{}"))
             for row in context.timer_records
         }
+        self._aliases = {record.alias: key for key, record in self._records.items()}
         self._lowest_step = min((row.step for row in context.timer_records), default=FIRST_TIMER + 1)
         fired = sorted((each.position, key) for key, each in self._records.items() if each.after is not None)
         self._count = fired[-1][0] + 1 if fired else 0
@@ -142,6 +161,7 @@ class Timers:
         self._next = deque(self._following.pop(0, ()))  # those that fire before any further result
         self._skipped: set[str] = set()  # those whose turn came before they were started
         self._ended: dict[str, int] = {}  # for recorded timers, the number of calls at their end
+        self.surviving: list[tuple[Timer, float]] = []  # with their deadlines on the monotonic clock
         self._skip_timer: asyncio.TimerHandle | None = None
         self._is_recording = False
         self._last_call = 0  # the step number of the last result that the workflow has received
@@ -160,10 +180,16 @@ class Timers:
         now = self._context.estimate_time()
         return any(record.until <= now for record in self._records.values())
 
-    def start(self, scope: TaskScope, when: float, callback: Callable[[], object], context: Context) -> Timer:
+    def start(
+        self, scope: TaskScope, site: Site, when: float, callback: Callable[[], object], context: Context
+    ) -> Timer:
         """Start a timer that calls `callback` in `context`. `when` is a time on the event loop's clock."""
-        key = scope.get_own_branch().name_next("sleep" if compat.ends_sleep(callback) else "timer")
+        branch = scope.get_own_branch()
+        key = branch.name_next(f"{site.function}@{site.line}")
+        alias = branch.name_next(f"{site.function}({when - asyncio.get_running_loop().time():.2g})")
+        key = self._choose_key(key, alias)
         timer = Timer(self, key, scope, when, callback, context)
+        timer.alias = alias
         self.pending[key] = timer
         record = self._records.get(key)
         if record is None:
@@ -178,6 +204,16 @@ class Timers:
             self._next.append(key)
         self._schedule()
         return timer
+
+    def _choose_key(self, key: str, alias: str) -> str:
+        """Return the key of a new timer. If the history knows it under another key, return that."""
+        # A record from the same line can have that alias only by chance, if the durations are random.
+        moved = self._aliases.get(alias)
+        has_moved = moved is not None and moved.rpartition(".")[0] != key.rpartition(".")[0]
+        for choice in (key, moved if has_moved else None):
+            if choice in self._records and choice not in self.pending and choice not in self._ended:
+                return choice
+        return f"{key}={alias}" if key in self._records else key  # Another timer has taken that record.
 
     def remove(self, timer: Timer) -> None:
         """Forget a timer that has fired or been cancelled."""
@@ -222,7 +258,7 @@ class Timers:
                 # A pause or a shutdown must not make a step time out, so the timer starts over.
                 timer.set_alarm(timer.loop.time() + max(timer.delay, CHECK_INTERVAL))
                 continue
-            self._set_record(key, context.estimate_time(), after=self._last_call)
+            self._set_record(key, timer.alias, context.estimate_time(), after=self._last_call)
             keys.append(key)
         self._next.extend(keys)
         if keys and not (context.is_dry_run or context.is_ending):
@@ -272,33 +308,37 @@ class Timers:
         deadline = min((timer.deadline for timer in self.pending.values()), default=math.inf)
         return deadline - asyncio.get_running_loop().time()
 
-    def list_deadlines(self) -> dict[str, float]:
-        """Return the monotonic time at which each pending timer is due, by key."""
+    def note_suspension(self) -> None:
+        """Remember the timers that are pending now, because the end of their tasks will cancel them."""
         offset = time.monotonic() - asyncio.get_running_loop().time()
-        return {key: timer.deadline + offset for key, timer in self.pending.items()}
+        self.surviving = [(timer, timer.deadline + offset) for timer in self.pending.values()]
 
-    def record_pending(self, deadlines: dict[str, float], now: float) -> tuple[float, Change | None]:
-        """Return the Unix time of the first of these deadlines, and a write that stores those that are new.
+    def record_surviving(self, now: float) -> tuple[float, Change | None]:
+        """Return the Unix time at which the first surviving timer is due, and a write that stores new ones.
 
-        `deadlines` comes from `list_deadlines()`, and `now` is the database's current time.
+        `now` is the database's current time.
         """
-        keys = [key for key in deadlines if key not in self._records]
-        for key in keys:
-            self._set_record(key, now + deadlines[key] - time.monotonic(), after=None)
-        first = min(self._records[key].until for key in deadlines)
+        keys = []
+        for timer, deadline in self.surviving:
+            if timer.key not in self._records:
+                self._set_record(timer.key, timer.alias, now + deadline - time.monotonic(), after=None)
+                keys.append(timer.key)
+        first = min(self._records[timer.key].until for timer, _ in self.surviving)
+        self.surviving = []
         return first, self._build_change(keys) if keys else None
 
     def list_ended_since(self, calls: int) -> list[int]:
         """Return the step numbers, without signs, of the timers that ended after this many calls or later."""
         return [-self._records[key].step for key, ended_at in self._ended.items() if ended_at >= calls]
 
-    def _set_record(self, key: str, until: float, *, after: int | None) -> None:
+    def _set_record(self, key: str, alias: str, until: float, *, after: int | None) -> None:
         if key in self._records:
             step = self._records[key].step
         else:
             self._lowest_step -= 1
             step = self._lowest_step
-        self._records[key] = TimerRecord(step, until, self._context.numbering.highest, after, self._count)
+        call = max(self._context.numbering.highest, 1)
+        self._records[key] = TimerRecord(step, alias, until, call, after, self._count)
         self._count += after is not None
 
     def _build_change(self, keys: Iterable[str]) -> Change:

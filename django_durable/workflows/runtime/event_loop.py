@@ -7,6 +7,7 @@ warns if they use the network or a thread. For steps and all other code, it is a
 from __future__ import annotations
 
 import asyncio
+import inspect
 import threading
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
@@ -19,6 +20,7 @@ from asgiref.sync import async_to_sync
 from django_durable import compat
 from django_durable.workflows.replay.branches import OrderedFuture
 from django_durable.workflows.replay.numbering import scope_here
+from django_durable.workflows.replay.timers import describe_site
 from django_durable.workflows.runtime import guards
 from django_durable.workflows.runtime.context import function_here
 from django_durable.workflows.runtime.tasks import CountingTaskFactory
@@ -26,6 +28,8 @@ from django_durable.workflows.runtime.threads import TrackedThreads, wait_uncanc
 
 R = TypeVar("R")
 Ts = TypeVarTuple("Ts")
+
+LONGEST_TIMER = 100 * 365 * 24 * 3600  # seconds; a longer timer stands for "never", and has no date to store
 
 
 class OwnLoopNeeded(Exception):
@@ -74,18 +78,22 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
         scope = scope_here.get()
         if run is None or scope is None or run.is_ending:
             return super().call_at(when, callback, *args, context=context)
+        function, caller = compat.find_asyncio_caller(inspect.currentframe())
+        # A library that calls this method itself, as anyio does, compares the deadline with the clock again.
+        is_own_deadline = not function and caller is not None and not guards.is_own_code(caller)
+        if is_own_deadline or when - self.time() > LONGEST_TIMER:
+            return super().call_at(when, callback, *args, context=context)
         context = copy_context() if context is None else context
-        return run.deliveries.timers.start(scope, when, partial(callback, *args), context)
+        site = describe_site(function, caller)
+        return run.deliveries.timers.start(scope, site, when, partial(callback, *args), context)
 
     def create_future(self) -> asyncio.Future[Any]:
         scope = None if function_here.get() is None else scope_here.get()
         if scope is None:
             return super().create_future()
+        if compat.is_called_by_wrap_future():
+            guards.warn_about_thread()
         return OrderedFuture(scope.get_own_branch().name_next("future"), loop=self)
-
-    def run_in_executor(self, *args: Any) -> asyncio.Future[Any]:  # type: ignore[override]
-        guards.warn_about_thread()
-        return super().run_in_executor(*args)
 
     def add_reader(self, *args: Any) -> None:  # type: ignore[override]
         guards.warn_about_input()

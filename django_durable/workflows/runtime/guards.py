@@ -62,7 +62,7 @@ THREAD_ENTRIES = {
     "django_durable.workflows.runtime.hosting",
 }
 NOT_THE_PROJECT = {"asgiref", "asyncio", "concurrent", "contextlib", "django", "django_durable", "threading"}
-THREAD_CALLERS = {__name__, "django_durable.workflows.runtime.event_loop", "asyncio.threads", "asgiref.sync"}
+THREAD_CALLERS = (__name__, "django_durable.workflows.runtime.event_loop", "asyncio.", "asgiref.sync")
 LIBRARY_FOLDERS = (sysconfig.get_path("stdlib"), sysconfig.get_path("purelib"), sysconfig.get_path("platlib"))
 UNKNOWN_LINE = "by an async call"
 WRITES_AGAIN = (
@@ -221,8 +221,8 @@ def warn_about_thread() -> None:
     if (context := _get_replayed_function()) is None:
         return
     for frame in compat.walk_stack(inspect.currentframe()):
-        if compat.get_module_name(frame) not in THREAD_CALLERS:
-            if _is_own_code(frame):
+        if not compat.get_module_name(frame).startswith(THREAD_CALLERS):
+            if is_own_code(frame):
                 _warn_about_line(context, "wait_in_body", WAITS_AGAIN, find_project_line([frame]))
             return
 
@@ -236,7 +236,7 @@ def warn_about_input() -> None:
     tasks = [each.runs_in for each in (scope.walk_up() if scope else ()) if each.runs_in is not None]
     frames = [*compat.walk_stack(inspect.currentframe())]
     frames += [frame for task in tasks for _, frame in reversed(list_awaits(task))]
-    line = find_project_line(filter(_is_own_code, frames))
+    line = find_project_line(filter(is_own_code, frames))
     _warn_about_line(context, "wait_in_body", WAITS_AGAIN, line or UNKNOWN_LINE)
 
 
@@ -246,7 +246,7 @@ def _get_replayed_function() -> WorkflowContext | None:
     return None if context is None or context.is_ending or context.is_plain_task else context
 
 
-def _is_own_code(frame: FrameType) -> bool:
+def is_own_code(frame: FrameType) -> bool:
     """Return whether the frame belongs to the project, and not to Python or an installed library."""
     is_installed = frame.f_code.co_filename.startswith(LIBRARY_FOLDERS)
     return _is_in_project(frame.f_globals.get("__name__")) and not is_installed

@@ -229,7 +229,7 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
         # Timers must not run out during a pause or a deploy. They start over when the run continues.
         waits = [*waits, gate.build_wait(context, awaited)] if timers.pending else waits
     else:
-        branches.deadlines = timers.list_deadlines()
+        timers.note_suspension()
     if context.is_on_other_loop:
         found = compat.list_timer_contexts(asyncio.get_running_loop())
         branches.has_other_timers = found is None or any(each.get(function_here) is context for each in found)

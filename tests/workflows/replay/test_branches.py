@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 from datetime import timedelta
 from itertools import permutations
 
@@ -293,6 +294,7 @@ def test_coroutines_started_in_an_undefined_order_are_rejected_with_a_hint(drain
     turns.begin("")
     run = body.enqueue()
     drain()
+    gc.collect()  # The second task logs its error, which must not happen during another test.
     assert turns.hits == []
     with pytest.raises(UnorderedTask, match="create_task"):
         run.result()

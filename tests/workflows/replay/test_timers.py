@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import asyncio
+import math
+import sys
+from contextlib import suppress
 
 import pytest
 from asgiref.sync import async_to_sync, sync_to_async
@@ -198,6 +201,46 @@ class TestReplays:
         drain()
         assert (run.status, seen) == (Status.SUCCESS, ["awake"] * 2)
 
+    @pytest.mark.parametrize("is_limited_first", [True, False])
+    def test_a_timer_in_only_some_executions_does_not_disturb_a_timeout(self, is_limited_first):
+        async def acquire():
+            with suppress(TimeoutError):
+                async with asyncio.timeout(0.01):
+                    await asyncio.Event().wait()
+
+        @workflow
+        async def approve():
+            seen.append("executes")
+            if (len(seen) == 1) == is_limited_first:
+                await acquire()
+            async with asyncio.timeout(HOUR):
+                await do("call")
+                return await arecv()
+
+        run = approve.enqueue()
+        drain()
+        send(run, "approved")
+        drain()
+        assert run.result() == "approved"
+
+    def test_a_timer_keeps_its_deadline_after_its_line_has_moved(self):
+        async def moved():
+            async with asyncio.timeout(HOUR):
+                return await arecv()
+
+        code = [recv_in_a_timeout]
+
+        @workflow
+        async def approve():
+            await code[-1]()
+
+        run = approve.enqueue()
+        drain()
+        code.append(moved)
+        shift(HOUR)
+        drain()
+        assert run.status == Status.ERROR
+
 
 class TestRecords:
     def test_timers_in_steps_and_timers_that_do_not_fire_are_not_recorded(self):
@@ -378,6 +421,44 @@ def test_a_suspended_run_leaves_no_sleeping_task_in_its_worker(worker):  # noqa:
     assert seen[0].cancelled()
 
 
+@pytest.mark.parametrize("seconds", [math.inf, sys.maxsize])
+def test_a_run_with_an_endless_timer_is_suspended_until_its_message(seconds):
+    @workflow
+    async def approve():
+        return await asyncio.wait_for(arecv(), seconds)
+
+    run = approve.enqueue()
+    drain()
+    assert (run.status, run.record.wake_at) == (Status.WAITING, None)
+    send(run, "approved")
+    drain()
+    assert run.result() == "approved"
+
+
+def test_a_deadline_of_anyio_is_left_to_the_clock():
+    anyio = pytest.importorskip("anyio")
+
+    async def time_out_with_anyio(seconds):
+        try:
+            with anyio.fail_after(seconds):
+                await hang()
+        except TimeoutError:
+            return await do("too late")
+
+    run = enqueue_with_a_replay(time_out_with_anyio, first=0.01, later=0.01)
+    drain()
+    send(run, None)
+    drain()
+    assert seen == ["too late"] * 2
+    assert not find_timers(run).exists()
+
+
+def test_a_fork_from_the_first_step_keeps_no_timer():
+    run = enqueue_with_a_replay(sleep_first, first=0.001, later=0.001)
+    drain()
+    assert not find_timers(run.fork(from_step=1)).exists()
+
+
 def test_a_sleep_alone_does_not_suspend_the_run(settings):
     settings.DURABLE = {**settings.DURABLE, "SUSPEND_AFTER": 0.0}
     run = workflow(name="timers.alone")(sleep_first).enqueue(0.05)
@@ -386,17 +467,20 @@ def test_a_sleep_alone_does_not_suspend_the_run(settings):
 
 
 def test_a_loop_of_short_sleeps_does_not_keep_a_waiting_run_in_its_slot(settings):
-    settings.DURABLE = {**settings.DURABLE, "SUSPEND_AFTER": 0.5}
+    settings.DURABLE = {**settings.DURABLE, "SUSPEND_AFTER": 0.1}
 
     @workflow
     async def poll():
         listener = asyncio.create_task(arecv())
         while not listener.done():
-            await asyncio.sleep(0.4)
+            await asyncio.sleep(0.001)
 
     run = poll.enqueue()
     drain()
     assert run.status == Status.WAITING
+    send(run, None)
+    drain()
+    assert run.status == Status.SUCCESS
 
 
 @pytest.mark.parametrize("is_in_time", [True, False])

@@ -7,6 +7,7 @@ import linecache
 import re
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from asgiref.sync import sync_to_async
@@ -81,6 +82,11 @@ async def with_sync_to_async():
     await sync_to_async(time.sleep)(0)
 
 
+async def with_a_pool():
+    with ThreadPoolExecutor(1) as pool:
+        await asyncio.wrap_future(pool.submit(int))
+
+
 async def with_a_connection():
     server = await asyncio.start_server(lambda reader, writer: writer.close(), "127.0.0.1")
     async with server:
@@ -97,6 +103,7 @@ async def with_a_process():
 UNRECORDED_WAITS = [
     (with_to_thread, "await asyncio.to_thread("),
     (with_sync_to_async, "await sync_to_async("),
+    (with_a_pool, "await asyncio.wrap_future("),
     (with_a_connection, "_, writer = await asyncio.open_connection("),
     (with_a_process, "process = await asyncio.create_subprocess_exec("),
 ]
