@@ -103,9 +103,10 @@ class Body:
                 raise
             finally:
                 context.is_over = True
-                context.deliveries.timers.close()
-                await self._cancel_branches()
-                await threads.wait_uncancellable(context.background)
+                if context.may_race:
+                    context.deliveries.timers.close()
+                    await self._cancel_branches()
+                    await threads.wait_uncancellable(context.background)
                 context.call_variables = None
                 if context.thread_calls:
                     await threads.wait_for_threads(context)

@@ -78,9 +78,9 @@ class Lender:
     def lend_arguments(self, call: Call) -> Call:
         """Lend the instances in a step's arguments, and return the arguments to call its function with."""
         args, kwargs = call
-        return tuple(map(self._lend_argument, args)), {
-            name: self._lend_argument(value) for name, value in kwargs.items()
-        }
+        if kwargs:
+            kwargs = {name: self._lend_argument(value) for name, value in kwargs.items()}
+        return tuple(map(self._lend_argument, args)), kwargs
 
     def lend(self, instance: Model, *, is_fresh: bool = False, may_copy: bool = True) -> Model:
         """Give the attempt a draft of this instance, and return the instance to use.
@@ -106,6 +106,10 @@ class Lender:
         """Reload the row of a lent instance, unless this attempt already has."""
         if (draft := self._by_id.get(id(instance))) is not None:
             draft.load()
+
+    @property
+    def is_empty(self) -> bool:
+        return not (self._drafts or self._unfetched)
 
     def has(self, instance: Model) -> bool:
         return id(instance) in self._by_id

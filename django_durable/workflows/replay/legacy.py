@@ -75,9 +75,11 @@ class CompatibleNumbering(Numbering):
         return TaskScope(self, parent.create_child(kind), starter, is_wait_for=True, wait_for=wait_for)
 
     def _find_calling_branch(self, scope: TaskScope | None) -> Branch:
-        if scope is not None:
+        if scope is None:
+            return self.body
+        if scope.wait_for is not None:
             self._settle(scope)
-        return super()._find_calling_branch(scope)
+        return self._find_branch(scope) if self._has_keys else scope.branch
 
     def _settle(self, scope: TaskScope, kind: str | None = None) -> None:
         """Decide whether the task of an `asyncio.wait_for()` in Python 3.11 numbers its calls separately."""

@@ -266,10 +266,12 @@ class Numbering:
         branch.calls += 1
         own = branch if scope is None else scope.get_own_branch()
         own.all_calls += 1
-        own.unnumbered.clear()
+        if own.unnumbered:
+            own.unnumbered = {}
         number = self._numbers.take(branch, branch.calls)
         self.last = number
-        self.highest = max(self.highest, number)
+        if number > self.highest:
+            self.highest = number
         if self.noted is not None:
             self.noted.append(number)
         if self._order is None and branch is not self.body:
@@ -340,7 +342,8 @@ class TaskScope:
         """Note a durable call. Return False if a different asyncio task used this scope first."""
         task = current_task()
         self.task = self.task or task
-        self.mark_as_caller()
+        if not self.has_called:
+            self.mark_as_caller()
         return self.task is task
 
     def mark_as_caller(self) -> None:

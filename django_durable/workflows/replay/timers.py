@@ -45,6 +45,7 @@ class AsyncExecution(Protocol):
     history: dict[int, StoredCheckpoint]
     timer_records: Sequence[StoredCheckpoint]
     calls: int
+    last_result: int
     in_worker: bool
     is_on_other_loop: bool
 
@@ -164,7 +165,7 @@ class Timers:
         self.surviving: list[tuple[Timer, float]] = []  # with their deadlines on the monotonic clock
         self._skip_timer: asyncio.TimerHandle | None = None
         self._is_recording = False
-        self._last_call = 0  # the step number of the last result that the workflow has received
+        self._last_call = context.last_result
         self.last_result_at = time.monotonic()
 
     @property

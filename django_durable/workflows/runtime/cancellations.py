@@ -64,7 +64,7 @@ class CallCancellation(Cancellation):
         self._task = task
         self._requests = task.cancelling()  # Requests from before the call have been raised already.
         self._earlier = task.cancellation if isinstance(task, WorkflowTask) else None
-        postponed = context.branches.postponed.pop(task, None)
+        postponed = context.branches.postponed.pop(task, None) if self._requests else None
         if postponed is not None and self._requests > postponed[1]:
             self.error, self._requests = postponed
 

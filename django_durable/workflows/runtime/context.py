@@ -16,7 +16,7 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager, nullco
 from contextvars import Context, ContextVar
 from dataclasses import dataclass
 from functools import partial
-from types import TracebackType
+from types import CodeType, TracebackType
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
 from asgiref.sync import sync_to_async
@@ -75,7 +75,7 @@ class AwaitableCall(NamedTuple):
 
     coroutine: Coroutine[Any, Any, Any]
     title: str
-    line: str
+    place: tuple[CodeType, int] | None  # a function's code, and the offset of an instruction in it
 
 
 class StepContext(NamedTuple):
@@ -245,6 +245,9 @@ class WorkflowContext:
     # The calls so far
     calls: int = 0  # how many step numbers were taken
     enqueues: int = 0  # how many of them belong to enqueues
+    # Whether the async function has tasks, timers or a history. Until it does, it needs no `deliveries`.
+    may_race: bool = False
+    last_result: int = 0  # the step number of the last result that the async function has received
     timer_records: Sequence[StoredCheckpoint] = ()  # They aren't calls, and are kept out of `history`.
     noted_wait: Awaited | None = None  # what the call that is beginning waits for, if it is a wait
     # The latest write of a sync workflow, which keeps running until it needs the commit. Writes are committed
@@ -275,6 +278,7 @@ class WorkflowContext:
     ) -> None:
         self.run = run
         self.history = history
+        self.may_race = bool(history)
         if history and min(history) < 0:
             self.timer_records = [row for row in history.values() if row.name == ASYNCIO_TIMER]
             self.history = {step: row for step, row in history.items() if row.name != ASYNCIO_TIMER}
@@ -310,6 +314,7 @@ class WorkflowContext:
 
     @cached_property
     def deliveries(self) -> ResultOrder:
+        self.may_race = True
         return ResultOrder(self)
 
     @cached_property
@@ -612,7 +617,7 @@ class WorkflowContext:
 
     def add_timers_to_retry(self, error: BaseException, origin: FailureOrigin | None) -> FailureOrigin | None:
         """Extend `origin` by the timers that ended with the failure, so that a retry starts them afresh."""
-        if not self.is_async:
+        if not (self.is_async and self.may_race):
             return origin
         cause = self.failures.find_origin(error, self.calls)
         timers = self.deliveries.timers.list_ended_since(self.calls if cause is None else cause.then - 1)

@@ -247,11 +247,12 @@ def _raising(error: BaseException) -> Operation:
 async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall | None) -> Any:
     """Run a durable call of an async workflow."""
     branches = context.branches
-    deliveries = context.deliveries
     if context.numbering.has_tasks:
         branches.record_call()
-    elif isinstance(begun, FromRecord) and call and not (deliveries.takes_turns or branches.postponed):
-        deliveries.note_delivery(call.number, call.order)
+    elif (
+        isinstance(begun, FromRecord) and call and not (context.deliveries.takes_turns or branches.postponed)
+    ):
+        context.deliveries.note_delivery(call.number, call.order)
         return drive(context, begun)
     if call is None and isinstance(begun, OnLoop):  # aprogress() resumes its task as asyncio.sleep(0) does.
         return await begun(Cancellation())
@@ -280,7 +281,14 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
 async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:
     cancellation = CallCancellation(context, call)
     try:
-        if context.history and (record := cancellation.find_record()) is not None:
+        if not context.may_race:
+            result = await adrive(context, begun, cancellation)
+            if cancellation.error is None and not context.may_race:
+                context.last_result = call.number
+                return result
+            cancellation.keep_result()
+            await context.deliveries.wait_for_turn(call.number, UNRECORDED, cancellation.note_in_line)
+        elif context.history and (record := cancellation.find_record()) is not None:
             await cancellation.expect(record)
             result = await _execute(context, begun, call, cancellation)
         elif call.order != UNRECORDED:
@@ -293,7 +301,8 @@ async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call:
         await cancellation.give_up(cancel)
         raise
     finally:
-        context.deliveries.wake_order.leave(call.number)
+        if call.awaited is not None:
+            context.deliveries.wake_order.leave(call.number)
     cancellation.postpone()
     return result
 
@@ -328,8 +337,8 @@ async def _execute(
 ) -> Any:
     deliveries = context.deliveries
     cancellation.check()
-    may_race = context.numbering.is_concurrent or bool(deliveries.timers.pending)
-    if call.awaited is not None and deliveries.wake_order.is_active and may_race:
+    has_rivals = context.numbering.is_concurrent or bool(deliveries.timers.pending)
+    if call.awaited is not None and deliveries.wake_order.is_active and has_rivals:
         is_complete = await deliveries.wait_for_replay()
         if is_complete:
             await deliveries.wake_order.hold(call.numbers, call.awaited)

@@ -65,7 +65,8 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
     ) -> asyncio.Handle:
         run = function_here.get() or (None if context is None else context.get(function_here))
         if run is not None:
-            run.deliveries.callbacks += 1
+            if run.may_race:
+                run.deliveries.callbacks += 1
             # asyncio.timeout() skips its timer if the deadline has passed, which a replay may see otherwise.
             if isinstance(getattr(callback, "__self__", None), asyncio.Timeout):
                 return self.call_at(self.time(), callback, *args, context=context)

@@ -19,7 +19,7 @@ import threading
 from collections.abc import Callable, Coroutine, Iterable
 from contextlib import suppress
 from functools import lru_cache, partial
-from types import FrameType
+from types import CodeType, FrameType
 from typing import Any, TypeVar
 from weakref import ref
 
@@ -257,9 +257,21 @@ def expect_await(context: WorkflowContext, title: str, coroutine: C) -> C:
     calls = context.unawaited
     while calls and not _is_unawaited(calls[-1]):
         calls.pop()
-    line = find_project_line(compat.walk_stack(inspect.currentframe()))
-    calls.append(AwaitableCall(coroutine, title, line))
+    frame = inspect.currentframe()
+    while frame is not None and not _is_in_project(frame.f_globals.get("__name__")):
+        frame = frame.f_back
+    # Every call pays for this, so the line number is only worked out for a warning.
+    place = None if frame is None else (frame.f_code, frame.f_lasti)
+    calls.append(AwaitableCall(coroutine, title, place))
     return coroutine
+
+
+def _describe_place(place: tuple[CodeType, int] | None) -> str:
+    """Return the file and line of the instruction at this offset in a function's code."""
+    if place is None:
+        return ""
+    code, offset = place
+    return f"{code.co_filename}:{next(line for _, end, line in code.co_lines() if offset < end)}"
 
 
 def _is_unawaited(call: AwaitableCall) -> bool:
@@ -273,12 +285,12 @@ def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> 
     others.
     """
     calls = [
-        (ref(call.coroutine), call.title, call.line) for call in filter(_is_unawaited, context.unawaited)
+        (ref(call.coroutine), call.title, call.place) for call in filter(_is_unawaited, context.unawaited)
     ]
     context.unawaited.clear()
-    for coroutine, title, line in calls:
+    for coroutine, title, place in calls:
         if has_ended or coroutine() is None:
-            _warn_about_line(context, "never_awaited", NEVER_AWAITED, line, title)
+            _warn_about_line(context, "never_awaited", NEVER_AWAITED, _describe_place(place), title)
 
 
 def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> None:

@@ -134,6 +134,7 @@ class CountingTaskFactory:
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or run is None:
             return self._create_task(loop, work, str(id(work)), options)
+        run.may_race = True
         # Identify the task now, because tasks may reach their first calls in any order.
         own = scope.numbering.start_task(scope, compat.get_coroutine_name(work))
         frames = [work.cr_frame] if inspect.iscoroutine(work) and work.cr_frame else []

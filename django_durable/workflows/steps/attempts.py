@@ -161,6 +161,8 @@ class StepCall:
                     return await acall_isolated(step, *self.arguments, self.check_late_start), None
                 with Lender(is_async=True) as lender:
                     function = self.bind(lender.lend_arguments(self.arguments))
+                    if limit is None and lender.is_empty:
+                        return await function(), None
                     async with limit or nullcontext():
                         await lender.load_in_advance(is_thread_busy=self.is_thread_busy)
                         return await function(), None
