@@ -39,8 +39,9 @@ class Wakeup:
         self._closed.acquire()
 
     def set(self) -> None:
-        with suppress(RuntimeError):  # already set
-            self._closed.release()
+        if self._closed.locked():
+            with suppress(RuntimeError):  # Another thread has just set it.
+                self._closed.release()
 
     def wait(self, seconds: float = math.inf) -> bool:
         """Wait up to `seconds` for a wake-up, and return whether one came."""

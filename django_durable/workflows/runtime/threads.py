@@ -123,7 +123,7 @@ async def wait_for_commit(receipt: Receipt, on_cancel: OnCancel) -> None:
     loop = asyncio.get_running_loop()
     resolver = _get_resolver(loop)
     while True:
-        answered = loop.create_future()
+        answered: asyncio.Future[None] = asyncio.Future(loop=loop)
         receipt.then(partial(resolver.resolve, answered))
         try:
             await answered

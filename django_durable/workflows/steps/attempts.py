@@ -186,6 +186,8 @@ class StepCall:
     def bind(self, arguments: Call) -> Callable[[], Any]:
         """Return a function that calls the step's function with these arguments."""
         args, kwargs = arguments
+        if self.step.is_async:
+            return partial(self.step.function, *args, **kwargs)
         return partial(hosting.call_project_code, self.step.function, *args, **kwargs)
 
     def invoke(self, function: Callable[[], Any]) -> Any:
