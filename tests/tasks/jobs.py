@@ -131,3 +131,15 @@ async def end_async(how):
     if how == "hang":
         await asyncio.Event().wait()
     return how
+
+
+@step
+async def wake_up():
+    pass
+
+
+@task
+async def nap(has_steps):
+    if has_steps:
+        await wake_up()
+    await asyncio.sleep(0.001)

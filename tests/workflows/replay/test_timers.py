@@ -507,3 +507,15 @@ def test_an_async_test_keeps_its_own_event_loop_for_steps_unless_a_timer_has_exp
     run = approve.enqueue()
     async_to_sync(test)()
     assert run.result() == [True, "approved" if is_in_time else "too late", is_in_time]
+
+
+@pytest.mark.parametrize("has_steps", [False, True])
+def test_a_django_task_records_its_timers_only_if_it_has_steps(settings, has_steps):
+    pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.tasks.jobs import nap
+
+    result = nap.enqueue(has_steps)
+    drain()
+    assert control.counts(by=("status",)) == {("SUCCESS",): 1}
+    assert find_timers(result).exists() == has_steps
