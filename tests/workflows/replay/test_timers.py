@@ -10,7 +10,7 @@ from contextlib import suppress
 import pytest
 from asgiref.sync import async_to_sync, sync_to_async
 
-from django_durable import Status, arecv, asend, asleep, control, send, step, workflow
+from django_durable import Status, arecv, asend, asleep, control, retrieve, send, step, workflow
 from django_durable.core.record_names import ASYNCIO_TIMER
 from django_durable.models import StepOutput
 from django_durable.testing import adrain, drain, fail_step, shift
@@ -517,5 +517,5 @@ def test_a_django_task_records_its_timers_only_if_it_has_steps(settings, has_ste
 
     result = nap.enqueue(has_steps)
     drain()
-    assert control.counts(by=("status",)) == {("SUCCESS",): 1}
+    assert retrieve(result.id).status == Status.SUCCESS
     assert find_timers(result).exists() == has_steps
