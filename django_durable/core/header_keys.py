@@ -51,5 +51,7 @@ EXCUSED_HEADER = "excused"
 # Written by a step that must not be repeated, just before its code starts: which step it is. It is removed
 # when an operator restarts the run.
 BEGUN_HEADER = "begun"
+# Written when the code inside an asyncio.wait_for() starts a task, if wait_for() has no task of its own
+TASKLESS_HEADER = "taskless_wait_for"
 
 SHIFTED_HEADER = "shifted"  # written by `testing.shift()`: the seconds by which it has moved the run's times

@@ -360,6 +360,7 @@ class Runner:
         if previous is not None:
             self.writer.resume(execution.fence)
             context.lost_connections = previous.lost_connections
+            context.numbering.is_taskless = previous.numbering.is_taskless
             is_rejected = isinstance(previous.broken_by, ChildrenRejected)
             context.batches_children = previous.batches_children and not is_rejected
         context.claimed_at = execution.started_at or context.began

@@ -26,7 +26,10 @@ class Killer:
     def start_worker(self):
         options = "--format=json", "--poll-interval=0.05", "--no-scheduler"
         # A run in a long asyncio.sleep() is present at many kills, and would be blamed for them.
-        self.workers.append(self.start(*options, DURABLE_MAX_RECOVERY_ATTEMPTS="10000"))
+        settings = {"DURABLE_MAX_RECOVERY_ATTEMPTS": "10000"}
+        # A timer starts over after a kill, unless a suspension has recorded it.
+        settings["DURABLE_SUSPEND_AFTER"] = "0.3"
+        self.workers.append(self.start(*options, **settings))
         self.workers[-1].executor()
         self.deadline = time.monotonic() + self.random.uniform(*LIFETIMES)
 

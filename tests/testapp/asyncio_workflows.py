@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 import time
+from collections import Counter
 from contextlib import contextmanager, nullcontext, suppress
 from pathlib import Path
 from typing import NamedTuple
@@ -133,6 +134,7 @@ class Execution:
         self.journal = journal
         self.id = uuid4().hex[:8]
         self.tasks = {}  # as an ordered set
+        self.reactions = Counter()
         self.unread = []  # the nodes whose message is still in the mailbox, or on its way
 
     async def main(self, program):
@@ -190,7 +192,10 @@ class Execution:
         """Call a step whose arguments depend on an outcome."""
         digest = crc32(outcome.encode())
         self.see(node, outcome)
-        return await self.async_step({"kind": "reaction", "id": f"{node['id']}.{digest:x}", "ms": digest % 9})
+        name = f"{node['id']}.{digest:x}"
+        self.reactions[name] += 1  # Two parts may have the same outcome.
+        reaction = {"kind": "reaction", "id": f"{name}.{self.reactions[name]}", "ms": digest % 9}
+        return await self.async_step(reaction)
 
     def start(self, node):
         return self.track(asyncio.create_task(self.run(node)))

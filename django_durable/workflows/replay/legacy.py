@@ -58,8 +58,12 @@ class OldNumbers:
 class CompatibleNumbering(Numbering):
     """A `Numbering` that also finds calls under `OldNumbers`, and across the two kinds of `wait_for()`."""
 
-    def __init__(self, workflow_id: str, history: Mapping[int, StoredCheckpoint]) -> None:
+    def __init__(self, workflow_id: str, history: Mapping[int, StoredCheckpoint], is_taskless: bool) -> None:
         super().__init__(workflow_id, history)
+        # Whether the run is known to record no tasks for wait_for(). Otherwise its history is the only clue,
+        # and a function that starts tasks of itself looks just like one that wait_for() has started.
+        self.is_taskless = is_taskless
+        self._has_resumed_task = False
         self._has_keys = self.has_branches
         if self.highest_recorded >= FIRST:
             self._numbers = OldNumbers()
@@ -73,6 +77,13 @@ class CompatibleNumbering(Numbering):
         self.has_tasks = True
         wait_for = WaitFor(starter, parent, kind)
         return TaskScope(self, parent.create_child(kind), starter, is_wait_for=True, wait_for=wait_for)
+
+    def check_becomes_taskless(self, starter: TaskScope) -> bool:
+        """Return whether the task that `starter` has just started makes the run `is_taskless` from now on."""
+        if self.is_taskless or self._has_resumed_task or self._recorded.find_next_task(starter.branch):
+            return False
+        self.is_taskless = bool(compat.find_taskless_wait_fors())
+        return self.is_taskless
 
     def _find_calling_branch(self, scope: TaskScope | None) -> Branch:
         if scope is None:
@@ -91,7 +102,8 @@ class CompatibleNumbering(Numbering):
         recorded = self._recorded
         # `kind` names the function of the subtask that the task is starting, or is None for a durable call.
         # If neither branch has such a subtask in the history, the decision is postponed.
-        if not recorded.comes_next(name, caller) and (kind is None or recorded.has_task(caller.name, kind)):
+        is_in_caller = kind is None or recorded.has_task(caller.name, kind)
+        if self.is_taskless or (is_in_caller and not recorded.comes_next(name, caller)):
             # The history has no such task, as on Python 3.12, so share the caller's numbering.
             wait.parent.kinds[wait.kind] -= 1
             scope.branch = caller
@@ -103,7 +115,9 @@ class CompatibleNumbering(Numbering):
 
     def _find_branch(self, scope: TaskScope, kind: str | None = None) -> Branch:
         branch = scope.branch
-        if not self._has_keys or not (scope.wait_fors or self._recorded.find_next_task(branch)):
+        if self.is_taskless or not self._has_keys:
+            return branch
+        if not (scope.wait_fors or self._recorded.find_next_task(branch)):
             return branch
         known = scope.wait_fors
         scope.wait_fors = {}
@@ -132,6 +146,7 @@ class CompatibleNumbering(Numbering):
             return None
         caller.kinds[kind] = int(index) - 1  # The recorded index also counts tasks that made no calls.
         self.branches[name] = caller.create_child(kind)
+        self._has_resumed_task = True
         return self.branches[name]
 
 

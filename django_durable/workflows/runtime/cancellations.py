@@ -103,6 +103,7 @@ class CallCancellation(Cancellation):
         if error is not None:
             self._context.branches.postponed[task] = error, self._requests
             task.get_loop().call_soon(self._cancel_again)
+            self._context.deliveries.callbacks += 1  # The function isn't idle until that has happened.
 
     def _cancel_again(self) -> None:
         task = self._task

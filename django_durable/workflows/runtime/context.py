@@ -25,6 +25,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.functional import cached_property
 
 from django_durable import compat, exceptions
+from django_durable.core.header_keys import TASKLESS_HEADER
 from django_durable.core.obstacles import Obstacle
 from django_durable.core.record_names import ASYNCIO_TIMER, GIVEN_UP
 from django_durable.core.run import Fence, Run, Wait, Waiting
@@ -42,7 +43,7 @@ from django_durable.workflows.replay.branches import Branches, SyncBodyTasks
 from django_durable.workflows.replay.commit_order import CommitOrder
 from django_durable.workflows.replay.fit import Fit
 from django_durable.workflows.replay.legacy import CompatibleNumbering
-from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
+from django_durable.workflows.replay.numbering import LAST, current_task
 from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light
 from django_durable.workflows.replay.result_order import ResultOrder
 from django_durable.workflows.replay.wake_order import Awaited
@@ -305,8 +306,8 @@ class WorkflowContext:
         return UserCodeRetryState(self.using, f"run {self.run.name} {self.run.id}")
 
     @cached_property
-    def numbering(self) -> Numbering:
-        return CompatibleNumbering(self.run.id, self.history)
+    def numbering(self) -> CompatibleNumbering:
+        return CompatibleNumbering(self.run.id, self.history, f'"{TASKLESS_HEADER}":' in self.run.headers)
 
     @cached_property
     def fit(self) -> Fit:

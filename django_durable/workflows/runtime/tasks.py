@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import json
 import threading
 import time
 from collections.abc import Coroutine, Generator
@@ -17,9 +18,11 @@ from typing import Any
 
 from django_durable import compat
 from django_durable.conf import settings
+from django_durable.core.header_keys import TASKLESS_HEADER
 from django_durable.core.run import Wait
 from django_durable.database import tenants
 from django_durable.exceptions import DeadlinePassed, GivenUp, Superseded, Suspended, WorkerStopping
+from django_durable.runs.writes import Change
 from django_durable.workflows.replay.branches import CHECK_INTERVAL, THREAD_WAITS, Branches, NamedHash
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
 from django_durable.workflows.runtime import gate, guards
@@ -137,6 +140,10 @@ class CountingTaskFactory:
         run.may_race = True
         # Identify the task now, because tasks may reach their first calls in any order.
         own = scope.numbering.start_task(scope, compat.get_coroutine_name(work))
+        may_write = run.is_async and not (run.is_dry_run or run.is_ending)
+        if may_write and run.numbering.check_becomes_taskless(scope):
+            headers = {"headers": json.dumps({TASKLESS_HEADER: True})}
+            run.start_background(run.commit_from_loop(Change(run.fence, "update_added_headers", headers)))
         frames = [work.cr_frame] if inspect.iscoroutine(work) and work.cr_frame else []
         if not guards.find_project_line(frames):
             own.line = guards.find_project_line(compat.walk_stack(inspect.currentframe()))

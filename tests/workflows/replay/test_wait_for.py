@@ -68,6 +68,27 @@ async def suspended_inside(wait):
     return await wait(pay_when_told())
 
 
+async def pay_in_parts(parts):
+    if isinstance(parts, str):
+        return await charge(parts)
+    return await asyncio.gather(*map(pay_in_parts, parts))
+
+
+def test_a_function_inside_wait_for_can_start_tasks_of_itself():
+    @workflow
+    async def order():
+        paid = await asyncio.wait_for(pay_in_parts([["a", "b"], "c"]), 60)
+        await arecv()
+        return paid
+
+    run = order.enqueue()
+    drain()
+    assert control.replay(run).fits
+    send(run, None)
+    drain()
+    assert run.result() == [["a", "b"], "c"]
+
+
 def this_python(work):
     return asyncio.wait_for(work, 60)
 
