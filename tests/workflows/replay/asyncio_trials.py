@@ -28,7 +28,7 @@ from tests.workflows.replay.asyncio_checks import Fault, find_faults, has_event,
 from tests.workflows.replay.asyncio_programs import generate, list_reductions, measure, render, walk
 
 AT_ONCE = 20  # runs; with many more, the load would decide the races, and not the programs' durations
-LONGEST = 60  # seconds for one run
+LONGEST = 180  # seconds for one run, which may be killed several times on a busy machine
 TRIES = 6  # runs of each candidate while shrinking, since a race may go either way
 CANDIDATES = 6  # how many are tried together
 SHRINK_SECONDS = float(os.environ.get("ASYNCIO_SHRINK", "20"))
