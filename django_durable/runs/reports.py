@@ -21,6 +21,7 @@ from concurrent.futures import Future, ThreadPoolExecutor, wait
 from typing import Any, NamedTuple
 
 from django.db import Error
+from django.db.transaction import set_rollback
 
 from django_durable.core.run import Fence
 from django_durable.database import statements
@@ -55,7 +56,7 @@ class Query(NamedTuple):
     statement: str
     params: Mapping[str, Any]
     using: str
-    fence: Fence | None = None  # If given, the statement is skipped once this claim has been lost.
+    fence: Fence | None = None  # If given, the statement has no effect once this claim has been lost.
 
 
 class Reporter:
@@ -218,7 +219,10 @@ class Reporter:
                     discard_connection(using)
 
     def _execute(self, query: Query) -> Rows:
-        if query.fence is not None and not still_owned({query.fence}, self.using):
-            return []
         with short_lock_waits(query.using), transaction(query.using):
-            return statements.fetch(query.statement, query.params, query.using)
+            rows = statements.fetch(query.statement, query.params, query.using)
+            # Check afterwards, because the statement may have waited for the transaction of a cancel.
+            if query.fence is not None and not still_owned({query.fence}, self.using):
+                set_rollback(True, query.using)
+                return []
+            return rows

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from celery.exceptions import SoftTimeLimitExceeded
-from django.db import transaction
+from django.db import connection, transaction
 
 from django_durable import retrieve
 from django_durable.testing import drain
@@ -18,6 +18,12 @@ pools = pytest.mark.parametrize("options", [{}, {"time_limit": LONGEST}], ids=["
 def count_reports(result):
     meta = result.backend.get_task_meta(result.id)
     return meta["result"]["done"] if meta["status"] == "PROGRESS" else 0
+
+
+def is_update_waiting():
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT FROM pg_locks WHERE pg_backend_pid() = ANY(pg_blocking_pids(pid))")
+        return cursor.rowcount > 0
 
 
 def test_drain_opens_one_connection_for_all_updates(tmp_path):
@@ -47,6 +53,7 @@ def test_updates_do_not_overwrite_the_state_of_a_terminated_task(start, tmp_path
     until(lambda: count_reports(result))
     with transaction.atomic():  # The task's next update has to wait for the locked row.
         result.revoke(terminate=True)
+        until(is_update_waiting)
     (tmp_path / "stop").touch()
     until(lambda: retrieve(result.id).record.executor_id is None)
     assert result.backend.get_state(result.id) == "REVOKED"
