@@ -20,7 +20,7 @@ from uuid import UUID
 from django.db import OperationalError, connections
 from psycopg.errors import LockNotAvailable
 
-from django_durable.claims.cursors import MANY_PAUSED_RUNS, Cursors, TimerCursors
+from django_durable.claims.cursors import MANY_PAUSED_RUNS, Cursors, WakeCursors
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.claims.limited import ClaimResult, LimitedClaim
 from django_durable.claims.rates import uncount_starts
@@ -95,6 +95,7 @@ class ClaimRequest:
     batch: Sequence[Statement] = ()
     count_slots: Callable[[], int] | None = None
     waits: bool = False  # whether to wait for other workers' claims first
+    continues: bool = False  # whether the transaction has already claimed the runs of higher priorities
 
     def tries_again(self, result: ClaimResult) -> bool:
         """Return whether to retry at once because the claim got no runs although some are still queued."""
@@ -110,7 +111,7 @@ class Claimer:
         self._runs = WorkflowStatus.objects.db_manager(using)
         self.hints: defaultdict[str, QueueHints] = defaultdict(QueueHints)
         self.cursors = Cursors(using)
-        self.wake_cursors = TimerCursors(using)
+        self.wake_cursors = WakeCursors(using)
         self.numbers = ClaimNumbers(using)
 
     @property
@@ -129,6 +130,8 @@ class Claimer:
         """Return the queues that may have a run for this worker to start. One poll checks them all."""
         allowed = list(filter(self.cursors.is_allowed_for, queues))
         found = self.cursors.with_fallback(allowed, partial(self._poll, queues))
+        for queue in set(queues) - found:
+            self.hints[queue].locked_since = {}  # Whatever was locked, its runs have started.
         return [queue for queue in queues if queue in found]
 
     def _poll(self, queues: Sequence[str]) -> set[str]:
@@ -274,6 +277,7 @@ class Claimer:
         if request.tries_again(result):
             # The claim committed without getting its runs. The second attempt keeps its transaction open.
             return self._claim(queue, ClaimRequest(request.slots))
+        self.wake_cursors.save(queue, claim.fetch_woken().cursors)
         if isinstance(reader, CursorReader):
             reader.advance(run.id for run in result.runs)
         else:
@@ -335,44 +339,72 @@ class Claimer:
                 self._announce(result)
         return result
 
-    def _add_woken(self, claim: Claim, slots: int, *, is_ahead: bool = False) -> None:
-        oldest = self.numbers.oldest.get(queue_bucket(claim.queue))
+    def _add_woken(self, claim: Claim, slots: int, queued_rank: int | None, *, is_ahead: bool = False) -> None:
         claim.add_woken(
-            slots, is_ahead=is_ahead, lookback=self.wake_cursors.get_lookback(claim.queue), oldest=oldest
+            slots,
+            queued_rank=queued_rank,
+            is_ahead=is_ahead,
+            cursor=self.wake_cursors.get(claim.queue),
+            oldest=self.numbers.oldest.get(queue_bucket(claim.queue)),
         )
 
     def _take_first(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
-        """Claim the suspended runs that are due and then the first queued runs, in one round trip."""
+        """Claim the first woken runs and then the first queued runs, in one round trip.
+
+        If woken runs of a lower priority would come next, they are left to the next claim.
+        """
         claim = reader.claim
         hints = self.hints[claim.queue]
         if hints.has_woken is not False:
-            self._add_woken(claim, request.slots, is_ahead=request.is_ahead)
+            self._add_woken(claim, request.slots, reader.first_rank, is_ahead=request.is_ahead)
         queued = reader.take_first(request.slots)
         claim.send()
         woken = claim.fetch_woken()
-        if hints.has_woken and len(woken) < request.slots and (woken or queued is not None):
+        has_left_woken = woken.left_rank is not None
+        took_all_woken = len(woken.runs) < request.slots and not has_left_woken
+        if hints.has_woken and took_all_woken and (woken.runs or queued is not None):
             hints.has_woken = False
         has_other_ranks = isinstance(reader, CursorReader) and len(reader.cursors) > 1
-        return ClaimResult([*woken, *(queued or ())], has_more=queued is None or has_other_ranks)
+        has_more = queued is None or has_other_ranks or has_left_woken
+        return ClaimResult([*woken.runs, *(queued or ())], has_more=has_more)
 
     def _take_planned(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
-        """Claim the suspended runs that are due, then fill the other slots as limits and fairness allow."""
+        """Fill the slots with woken and queued runs in order of priority, as limits and fairness allow."""
         claim = reader.claim
         hints = self.hints[claim.queue]
-        slots = request.slots
         if hints.has_woken is not False:
             # Suspended runs still count toward the limits that workers share, so those aren't checked again.
-            self._add_woken(claim, slots)
+            self._add_woken(claim, request.slots, reader.first_rank)
         if request.waits:
             # Concurrent claims (peers) choose the same runs, so they take turns for a while after a
             # collision. This only avoids wasted work, so a claim whose wait times out goes ahead anyway.
-            holds_locks = bool(claim.fetch_woken())
+            holds_locks = bool(claim.fetch_woken().runs)
             if not holds_locks:  # A claim that holds locks must not wait.
                 claim.add("lock_behind_other_claims", peer_timeout=f"{PEER_TIMEOUT * 1000:.0f}ms")
-        result = self._plan(reader, request, hints.limits or QueueLimits())
-        woken = claim.fetch_woken()
-        result.runs[:0] = woken
-        if hints.has_woken and len(woken) < slots:
+        return self._take_by_priority(reader, request)
+
+    def _take_by_priority(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
+        """Claim woken and queued runs alternately, each time until the other kind has the higher priority."""
+        claim = reader.claim
+        hints = self.hints[claim.queue]
+        runs: list[Run] = []
+        while True:
+            slots_for_woken = request.slots
+            result = self._plan(reader, request, hints.limits or QueueLimits())
+            woken = claim.fetch_woken()
+            taken = [*woken.runs, *result.runs]
+            runs += taken
+            if woken.left_rank is None or len(taken) >= request.slots:
+                break
+            if result.found_limit_locked and not hints.locked_since:
+                # A peer will release its lock in a moment. If it is still there next time, woken runs pass.
+                result.has_more = bool(runs)
+                break
+            request = ClaimRequest(request.slots - len(taken), continues=True)
+            self._add_woken(claim, request.slots, result.next_rank)
+            reader.rewind()
+        result.runs = runs
+        if hints.has_woken and woken.left_rank is None and len(woken.runs) < slots_for_woken:
             # Slots were left over, so only a per-worker limit can still be holding back a woken run.
             has_worker_limit = hints.limits is not None and hints.limits.has_worker_limit
             hints.has_woken = has_worker_limit
@@ -386,7 +418,9 @@ class Claimer:
         executor = self.identity.executor
         hints = self.hints[queue]
         oldest = self.numbers.oldest
-        numbers = claim.add_all(self.numbers.build_poll() if expected.counts else [])
+        # The poll must not follow numbers that its own transaction has drawn.
+        polls_numbers = expected.counts and not request.continues
+        numbers = claim.add_all(self.numbers.build_poll() if polls_numbers else [])
         found = claim.add("lock_queue" if expected.has_fleet_budget else "select_queue_limits")
         counts = claim.add_all(build_counts(expected, build_count_params(queue, executor, oldest)))
         if not expected.paused:
@@ -404,7 +438,7 @@ class Claimer:
         if limits.paused:
             return ClaimResult([])
         woken = claim.fetch_woken()
-        if hints.has_woken is not False and len(woken) == request.slots:
+        if hints.has_woken is not False and len(woken.runs) == request.slots:
             return ClaimResult([])
         if limits.query_settings != expected.query_settings or oldest is not self.numbers.oldest:
             # Start over, because the locks and counts above were based on outdated information.
@@ -417,15 +451,18 @@ class Claimer:
         counter = UsageCounter(
             queue,
             limits,
-            request.slots - len(woken),
+            request.slots - len(woken.runs),
             executor=executor,
             using=self.using,
             oldest=oldest,
             counts=counts,
             rivals=rivals if limits.has_other_queues else None,
         )
-        commits = not (hints.was_contended or connections[self.using].in_atomic_block)
-        planned = LimitedClaim(reader, counter, yields=not hints.has_yielded, served=hints.served)
+        may_continue = hints.was_contended or woken.left_rank is not None
+        commits = not (may_continue or connections[self.using].in_atomic_block)
+        planned = LimitedClaim(
+            reader, counter, yields=not hints.has_yielded, served=hints.served, before_rank=woken.left_rank
+        )
         result = planned.take(commits=commits)
         rivals.record_claimed(result.runs)
         result.leaves_capacity = rivals.were_favored
@@ -471,10 +508,14 @@ class Claimer:
         locked = [None] if is_queue_locked else result.keys_locked_by_peers
         hints.locked_since = {key: hints.locked_since.get(key, now) for key in locked}
         for key in [key for key, since in hints.locked_since.items() if now - since > LONG_LOCK]:
-            hints.locked_since[key] = math.inf
             kind = "Queue" if key is None else "Limit key"
             table = "durable_queue" if key is None else "durable_limit"
-            holder = describe_holders(find_lock_holders(self.using, (table,)))
+            holders = find_lock_holders(self.using, (table,))
+            if holders == []:  # No transaction is that old, so the claims have met several short locks.
+                hints.locked_since[key] = now
+                continue
+            hints.locked_since[key] = math.inf
+            holder = describe_holders(holders)
             message = (
                 "%s %r has been locked for %.0f s by a transaction%s. Its runs will start when that ends."
             )

@@ -22,6 +22,7 @@ from django_durable.database.errors import ErrorKind, classify_error, get_sqlsta
 from django_durable.database.statements import Rows, Statement
 from django_durable.exceptions.messages import first_line
 from django_durable.instrumentation import instrument
+from django_durable.models.claim import FROM_FRONT, WakeCursor
 from django_durable.planner.cursors import WHOLE_QUEUE, Arrival, QueueCursors
 from django_durable.planner.limits import QueueLimits
 
@@ -195,6 +196,36 @@ class TimerCursors(CursorSwitch):
             # next query has to find it again.
             overdue_by = max(-(due_in or 0.0), 0.0)
             self._cursors[queue] = self._read_at - overdue_by - COMMIT_MARGIN
+
+
+class WakeCursors(TimerCursors):
+    """The timer cursors of suspended runs. Claims also need a position for each priority.
+
+    A due run of a low priority can hold its queue's cursor back for long, while runs of higher priorities
+    wake and leave dead index entries.
+    """
+
+    def __init__(self, using: str) -> None:
+        super().__init__(using)
+        self._by_rank: dict[str, str] = {}  # by queue; only update_claimed_woken.sql reads these values
+
+    def forget(self, queue: str | None = None) -> None:
+        super().forget(queue)
+        if queue is None:
+            self._by_rank.clear()
+        else:
+            self._by_rank.pop(queue, None)
+
+    def get(self, queue: str) -> WakeCursor:
+        lookback = self.get_lookback(queue)
+        if lookback is None:
+            return FROM_FRONT
+        return WakeCursor(lookback, self._by_rank.get(queue, "[]"), COMMIT_MARGIN)
+
+    def save(self, queue: str, by_rank: str | None) -> None:
+        """Remember the positions that a claim has returned. Call this after it has committed."""
+        if by_rank is not None:
+            self._by_rank[queue] = by_rank
 
 
 class Cursors(CursorSwitch):

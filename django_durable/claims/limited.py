@@ -14,7 +14,7 @@ from django_durable.claims.readers import Reader
 from django_durable.claims.usage import UsageCounter
 from django_durable.core.run import Run
 from django_durable.database.statements import Rows
-from django_durable.planner.capacity import Candidate, get_group_limit_key, get_group_partition
+from django_durable.planner.capacity import END, Candidate, get_group_limit_key, get_group_partition
 from django_durable.planner.limits import SEPARATOR, list_starts
 from django_durable.planner.ordering import StoppedBy
 from django_durable.planner.plan import Planner
@@ -33,6 +33,7 @@ class ClaimResult:
     leaves_capacity: bool = False  # Capacity of a limit key was left to another queue.
     has_rates: bool = False  # A rate limit may be holding back a run.
     keys_locked_by_peers: Set[str] = frozenset()
+    next_rank: int = END[0]  # of the first queued run that could have started, but was left for woken runs
     batch_rows: Sequence[Rows] = ()  # the rows of each statement of the batch that was sent with the claim
 
     @property
@@ -48,9 +49,17 @@ class LimitedClaim:
     """
 
     def __init__(
-        self, reader: Reader, counter: UsageCounter, *, yields: bool = False, served: Iterable[str] = ()
+        self,
+        reader: Reader,
+        counter: UsageCounter,
+        *,
+        yields: bool = False,
+        served: Iterable[str] = (),
+        before_rank: int | None = None,
     ) -> None:
-        """Set up the planner that will choose the runs."""
+        """Set up the planner that will choose the runs. Only those that rank before `before_rank` are taken."""
+        self.before_rank = END[0] if before_rank is None else before_rank
+        self.next_rank = END[0]
         # Whether to give up, instead of looking for other runs, if other workers have locked all the limit
         # keys that this claim needs.
         self.yields = yields
@@ -85,13 +94,16 @@ class LimitedClaim:
             was_contended=bool(self.keys_locked_by_peers) or self.rows_elsewhere or self.has_missed,
             has_rates=self.counter.has_rates,
             keys_locked_by_peers=self.keys_locked_by_peers,
+            next_rank=self.next_rank,
         )
 
     def _take_plan(self, commits: bool) -> list[Run]:
         """Claim and return the runs that the planner chooses, choosing again if some are unavailable."""
         counter = self.counter
         while True:
-            plan = self.preview().plan
+            chosen = self.preview().plan
+            plan = [row for row in chosen if row.rank < self.before_rank]
+            self.next_rank = chosen[len(plan)].rank if len(plan) < len(chosen) else END[0]
             if not plan:
                 break
             has_reserved = counter.leave_to_rivals(plan)

@@ -57,11 +57,17 @@ class Window(NamedTuple):
 class FrontReader:
     """Reads the queued runs that a claim chooses from, starting at the front of the queue."""
 
+    first_rank = None  # It is unknown until the queue has been read.
+
     def __init__(self, claim: Claim) -> None:
         self.claim = claim
+        self.groups_listed = 0
+        self.rewind()
+
+    def rewind(self) -> None:
+        """Prepare to read the queue for a new plan."""
         self._first: tuple[Rows, int] | None = None  # the prefetched window, and its size
         self._windows = 0
-        self.groups_listed = 0
         self._walked: dict[str, Position] = {}
         self._walked_to: str | None = None
         self._budget = 0  # groups that the next step of the walk may list
@@ -140,8 +146,13 @@ class CursorReader:
         self.claim = claim
         self.rank_by_rank = rank_by_rank
         self.cursors = cursors
-        self._first: tuple[list[GroupCursor], Position, Rows] | None = None  # the prefetched window
+        self.first_rank = cursors.first_rank
         self._seen: dict[GroupCursor, list[Candidate]] = {}
+        self.rewind()
+
+    def rewind(self) -> None:
+        """Prepare to read the queue for a new plan."""
+        self._first: tuple[list[GroupCursor], Position, Rows] | None = None  # the prefetched window
         self._windows = 0
         self._cursors_read = 0
 

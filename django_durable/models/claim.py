@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 from uuid import UUID
 
 from django.db import models
@@ -32,6 +32,25 @@ if TYPE_CHECKING:
 
 # The parameters for a plan without limited keys.
 NO_KEYS = {"keys": "", "oldest": "", "oldest_waiters": "{}", "wanted": "{}", "counts_starts": "{}"}
+
+
+class WakeCursor(NamedTuple):
+    """Where a claim starts to look for suspended runs that are due. The default reads from the front."""
+
+    lookback: float | None = None  # how many seconds into the past to look
+    by_rank: str | None = None  # a position for each priority, as `Woken.cursors` has returned them
+    margin: float = 0.0  # how many seconds the new positions stay in the past
+
+
+class Woken(NamedTuple):
+    """The suspended runs that a claim has taken because they were due."""
+
+    runs: list[Run]
+    left_rank: int | None = None  # the rank of the first due run that was left because queued runs go first
+    cursors: str | None = None  # for the next claim's `WakeCursor`
+
+
+FROM_FRONT = WakeCursor()
 
 
 class ClaimManager(models.Manager[Any]):
@@ -97,22 +116,40 @@ class Claim:
     # Claims that need no plan
 
     def add_woken(
-        self, slots: int, *, is_ahead: bool = False, lookback: float | None = None, oldest: int = 0
+        self,
+        slots: int,
+        *,
+        queued_rank: int | None = None,
+        is_ahead: bool = False,
+        cursor: WakeCursor = FROM_FRONT,
+        oldest: int = 0,
     ) -> None:
-        """Buffer a statement that claims up to `slots` suspended runs whose waits are over."""
+        """Buffer a statement that claims up to `slots` suspended runs whose waits are over.
+
+        It leaves those that have a lower priority than the first queued run. If that run's rank is known,
+        pass it as `queued_rank`.
+        """
         # take_first() and take_after() then fill only the slots that are left.
         # `is_ahead` is true if the worker claims ahead, so that the runs may have to wait for a slot.
-        # `lookback` (in seconds) and `oldest` (the lowest claim_seq in use) let the scans skip dead rows.
+        # `cursor` and `oldest` (the lowest claim_seq in use) let the scans skip dead rows.
         self._woken = self.add(
-            "update_claimed_woken", slots=slots, is_ahead=is_ahead, lookback=lookback, oldest=oldest
+            "update_claimed_woken",
+            slots=slots,
+            queued_rank=queued_rank,
+            is_ahead=is_ahead,
+            lookback=cursor.lookback,
+            cursors=cursor.by_rank,
+            margin=cursor.margin,
+            oldest=oldest,
         )
 
-    def fetch_woken(self) -> list[Run]:
-        """Return the suspended runs that `add_woken()` claimed, first sending any buffered SQL."""
+    def fetch_woken(self) -> Woken:
+        """Return the result of the last `add_woken()`, first sending any buffered SQL."""
         if self._woken is None:
-            return []
+            return Woken([])
         self.send()
-        return _sort_runs(self._woken)
+        left_rank, cursors = self._woken[0][:2]
+        return Woken(_sort_runs([row[2:] for row in self._woken]), left_rank, cursors)
 
     def take_first(self, slots: int) -> list[Run] | None:
         """Claim and return the queue's first unlocked runs. Return None if a limit or a pause may apply."""

@@ -107,6 +107,12 @@ INDEXES = [
         name="durable_wake",
     ),
     models.Index(
+        fields=["queue", "rank", "wake_at", "claim_seq"],
+        # The condition on `rank` keeps PostgreSQL from choosing this index in place of durable_wake.
+        condition=Q(wake_at__isnull=False, claim_seq__isnull=False, rank__isnull=False),
+        name="durable_wake_by_rank",
+    ),
+    models.Index(
         fields=["queue", "wake_at"],
         condition=Q(status=Status.WAITING, claim_seq__isnull=True),
         name="durable_wake_into_line",

@@ -81,6 +81,11 @@ class QueueCursors:
     def __len__(self) -> int:
         return len(self._in_order)
 
+    @property
+    def first_rank(self) -> int:
+        """A rank that no queued run precedes."""
+        return self._in_order[0][0] if self._in_order else END[0]
+
     def move_back(self, arrivals: Iterable[Arrival]) -> None:
         """Move the cursors back to just before these newly queued runs, so that the next claim reads them."""
         for _, group, rank, line in arrivals:

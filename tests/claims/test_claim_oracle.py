@@ -17,7 +17,7 @@ from django_durable.models import RateStart, WorkflowStatus
 from django_durable.planner import plan
 from django_durable.planner.limits import limit_bucket
 from tests.claims.claimers import claimer_of
-from tests.support.queue_world import ELSEWHERE, HERE, PEER, PERIOD, QueueWorld, Row, random_world
+from tests.support.queue_world import ELSEWHERE, HERE, PEER, PERIOD, QueueWorld, Row, random_woken, random_world
 from tests.support.sizes import size
 
 SEEDS = int(os.environ.get("CLAIM_WORLDS", size(200, thorough=500)))
@@ -48,6 +48,35 @@ def test_claims_from_random_queues_match_the_reference_implementation(first, mon
         assert [run.id for run in claims.runs] == world.expected(), f"seed {seed}"
         assert_written(world, claims)
         connection.savepoint_rollback(before)
+
+
+@pytest.mark.parametrize("first", range(0, SEEDS, A_TEST))
+@pytest.mark.parametrize("cursors", ["never", "always"])
+@pytest.mark.django_db(transaction=True)
+def test_woken_runs_are_claimed_in_the_order_of_the_reference_implementation(
+    first, cursors, monkeypatch, settings, execute
+):
+    settings.DURABLE = {"CURSORS": cursors}
+    for seed in range(first, first + A_TEST):
+        rng = random.Random(seed)
+        read_in_small_parts(monkeypatch, rng)
+        world = random_world(seed)
+        world.rows += random_woken(rng, versioned=world.identity.version is not None)
+        world.load()
+        claimer = claimer_of(world)
+        if seed % 2:
+            claimer.queues_with_work([HERE])
+        result = claimer.claim(HERE, world.slots)
+        taken = [run.id for run in result.runs]
+        while result.has_more and len(taken) < world.slots:  # A claim without a plan may stop early.
+            result = claimer.claim(HERE, world.slots - len(taken))
+            taken += [run.id for run in result.runs]
+        assert taken == world.expected(), f"seed {seed}"
+        started = [row for row in world.ready() if row.id in taken]
+        starts = Counter(RateStart.objects.values_list("bucket", flat=True))
+        assert starts == world.expected_starts(started), f"seed {seed}"
+        for table in ("workflow_status", "rate_start", "limit_hold", "limit", "queue"):
+            execute(f"DELETE FROM durable_{table}")
 
 
 CHOSEN = {

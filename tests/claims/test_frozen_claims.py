@@ -15,13 +15,13 @@ from django_durable.models import Limit, Queue
 from django_durable.models.claim import NO_KEYS
 from django_durable.testing import drain
 from tests.factories import WorkflowFactory
-from tests.support.plan_budgets import IDS, MINE, QUEUE, READY
+from tests.support.plan_budgets import IDS, MINE, QUEUE, READY, WOKEN
 from tests.testapp.workflows import echo
 
 ASKED = {
     "update_claimed_after_cursor": {"rank": 0, "line": 0, "most": 10, "slots": 5, **MINE},
     "update_claimed_from_front": {"slots": 5, **MINE},
-    "update_claimed_woken": {"slots": 5, "lookback": None, "oldest": 0, **MINE},
+    "update_claimed_woken": {"slots": 5, "oldest": 0, **WOKEN, **MINE},
     "lock_limits": {"keys": "k"},
     "lock_planned_runs": {"ids": IDS[:1], "queue": QUEUE, **READY},
     "lock_queue": {"queue": QUEUE},

@@ -13,6 +13,7 @@ from django_durable import Status, sleep, sql, workflow
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.models import Queue, RateStart, WorkflowStatus
 from tests.factories import ExecutorFactory, WorkflowFactory
+from tests.support.plan_budgets import WOKEN
 from tests.support.worker_jobs import queue_woken
 
 pytestmark = pytest.mark.django_db
@@ -28,7 +29,7 @@ class Worker:
         mine = WorkerIdentity.load(self.executor, "default").new_claim()
         woken_claim = WorkflowStatus.objects.claim(queue, mine)
         woken_claim.add_woken(slots)
-        return sorted(run.id for run in woken_claim.fetch_woken())
+        return sorted(run.id for run in woken_claim.fetch_woken().runs)
 
 
 @pytest.fixture
@@ -145,7 +146,7 @@ def test_the_runs_of_a_worker_are_counted_only_if_the_queue_has_a_limit_per_work
     with connection.cursor() as cursor:
         cursor.execute(
             "EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) " + sql.load("update_claimed_woken"),
-            {**params, "is_ahead": False, "alone": True, "lookback": None, "oldest": 0},
+            {**params, "is_ahead": False, "alone": True, "oldest": 0, **WOKEN},
         )
         plan = "\n".join(line for (line,) in cursor.fetchall())
     of_own = plan.partition("CTE own")[2].partition("CTE worker")[0]

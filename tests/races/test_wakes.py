@@ -172,5 +172,5 @@ def claim_woken():
     }
     woken_claim = WorkflowStatus.objects.claim("default", mine)
     woken_claim.add_woken(5)
-    runs = woken_claim.fetch_woken()
+    runs = woken_claim.fetch_woken().runs
     assert [run.id for run in runs] == ["w"]

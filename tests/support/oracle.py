@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 
 from django_durable.planner.capacity import Candidate, FreeCapacity
 
@@ -15,17 +15,32 @@ def rank(
     *,
     held: Collection[str] = (),
     served: Collection[str] = (),
+    woken: Sequence[Candidate] = (),
 ) -> list[str]:
-    """List the ids a claim takes, in order. Rows that are gone are not among `rows`."""
+    """List the ids a claim takes, in order. Rows that are gone are not among `rows`.
+
+    `woken` are the suspended runs that are due, in the order of their wake times.
+    """
     left = Left(capacity)
     waiting = list(rows)
+    due = list(woken)
     turns: list[Candidate] = []
-    while ready := [row for row in waiting if left.admits(row)]:
-        row = next_in_fair_order(ready, turns, busy, served) if fair else min(ready, key=place)
-        waiting.remove(row)
-        turns.append(row)
-        left.spend(row, by_this_worker=row.id not in held)
-    return [row.id for row in turns if row.id not in held]
+    taken: list[str] = []
+    while True:
+        ready = [row for row in waiting if left.admits(row)]
+        first_due = min(filter(left.has_room_in_worker, due), key=lambda row: row.rank, default=None)
+        if first_due is not None and all(first_due.rank <= row.rank for row in ready):
+            due.remove(first_due)
+            left.spend_in_worker(first_due)
+            taken.append(first_due.id)
+        elif ready:
+            row = next_in_fair_order(ready, turns, busy, served) if fair else min(ready, key=place)
+            waiting.remove(row)
+            turns.append(row)
+            left.spend(row, by_this_worker=row.id not in held)
+            taken.append(row.id)
+        else:
+            return [id for id in taken if id not in held]
 
 
 def find_limit(key: str, own: Collection[str], patterns: Collection[str]) -> str | None:
@@ -67,9 +82,14 @@ class Left:
         self.worker = {name: free.worker for name, free in capacity.partitions.items()}
 
     def admits(self, row: Candidate) -> bool:
-        capacity = [self.slots, self.queue, self.keys.get(row.limit_key)]
+        capacity = [self.queue, self.keys.get(row.limit_key)]
         if self.capacity.partition is not None:
             capacity.append(self.fleet.setdefault(row.partition, self.capacity.partition.fleet))
+        return self.has_room_in_worker(row) and all(free is None or free > 0 for free in capacity)
+
+    def has_room_in_worker(self, row: Candidate) -> bool:
+        capacity = [self.slots]
+        if self.capacity.partition is not None:
             capacity.append(self.worker.setdefault(row.partition, self.capacity.partition.worker))
         return all(free is None or free > 0 for free in capacity)
 
@@ -79,8 +99,11 @@ class Left:
         lower(self.keys, row.limit_key)
         lower(self.fleet, row.partition)
         if by_this_worker:
-            self.slots -= 1
-            lower(self.worker, row.partition)
+            self.spend_in_worker(row)
+
+    def spend_in_worker(self, row: Candidate) -> None:
+        self.slots -= 1
+        lower(self.worker, row.partition)
 
 
 def lower(capacity: Left.Of, name: str | None) -> None:

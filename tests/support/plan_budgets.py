@@ -40,6 +40,7 @@ READY = {"version": None, "newest": True, "skipped": None, "paused": None}
 MINE = {"queue": QUEUE, "is_ahead": False, "alone": True, "executor": ME, "token": TOKEN, **READY}
 OUT = {"keys": "full", "partitions": ["p1"], "key_groups": ["k1"]}
 COUNTED = {"queue": QUEUE, "executor": ME, "oldest": "oldest"}
+WOKEN = {"queued_rank": None, "lookback": None, "cursors": None, "margin": 0.0}
 START = {"rank": -(1 << 30), "line": 0}
 CURSORS = {"groups": ["k:k1", "k:k2"], "ranks": [0, 0], "lines": ["cursor", "cursor"], "limits": [20, 20]}
 ENDED = {
@@ -136,7 +137,7 @@ CLAIM = {
     "update_adopted": Wanted({"executor": ME, "ids": IDS, "tokens": TOKENS}, 9000, walks_graves=True),
     "lock_unstarted_run": Wanted({"id": IDS[0], "even_if_overdue": True}, 50),
     "lock_run_if_free": Wanted({"id": IDS[0]}, 50),
-    "update_claimed_woken": Wanted({"slots": 20, **MINE, **COUNTED, "lookback": 1.0}, sorts=True),
+    "update_claimed_woken": Wanted({"slots": 20, **MINE, **COUNTED, **WOKEN, "lookback": 1.0}, sorts=True),
     "update_claimed_planned": Wanted({"ids": IDS, **MINE, **KEYS_OF_PLAN}, 900),
     "lock_planned_runs": Wanted({"ids": IDS, **MINE}, 200),
     "select_still_waiting": Wanted({"ids": IDS, **MINE}),

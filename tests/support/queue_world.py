@@ -39,6 +39,7 @@ class Row:
     expires_in: int | None = None
     executor: UUID | None = None
     holds_slot: bool = False
+    wakes_in: int = 3600  # seconds, if it is waiting
 
     @property
     def candidate(self) -> Candidate:
@@ -100,7 +101,13 @@ class QueueWorld:
             return []
         out = set(gone)
         candidates = [row.candidate for row in self.ready() if row.id not in out]
-        return oracle.rank(candidates, self.capacity(), self.busy(), self.fair, held=set(held))
+        woken = [row.candidate for row in sorted(self.woken(), key=lambda row: row.wakes_in)]
+        return oracle.rank(candidates, self.capacity(), self.busy(), self.fair, held=set(held), woken=woken)
+
+    def woken(self) -> list[Row]:
+        """The suspended runs that are due, and that this process may continue."""
+        due = [row for row in self.rows if row.holds_slot and row.wakes_in < 0]
+        return [row for row in due if self._is_ready(replace(row, status=Status.ENQUEUED))]
 
     def expected_starts(self, taken: Iterable[Row]) -> Counter[str]:
         """The starts counted once these rows are taken, by bucket."""
@@ -280,6 +287,27 @@ def random_running(rng: random.Random, names: str) -> list[Row]:
     return rows
 
 
+def random_woken(rng: random.Random, *, versioned: bool) -> list[Row]:
+    """Suspended runs that hold their slots. Most are due, and older runs are due first."""
+    count = rng.choice([1, 2, 5, 12])
+    priorities = rng.choice([[0], [-3], [0, 1], [-5, -3, 0, 1, 5, 7]])
+    return [
+        Row(
+            id=f"d{number}",
+            seq=2000 + number,
+            status=Status.WAITING,
+            queue=HERE if rng.random() < 0.9 else ELSEWHERE,
+            priority=rng.choice(priorities),
+            partition=rng.choice(["a", "b", "c", None]),
+            key=rng.choice(["a", "b", None]),
+            version=rng.choice([None, "v1", "v2"]) if versioned else None,
+            holds_slot=True,
+            wakes_in=number - 100 if rng.random() < 0.85 else 3600,
+        )
+        for number in range(count)
+    ]
+
+
 def random_starts(rng: random.Random, names: str) -> list[tuple[str, int]]:
     buckets = [queue_bucket(HERE), partition_bucket(HERE, None)]
     buckets += [partition_bucket(HERE, name) for name in names] + [limit_bucket(name) for name in names]
@@ -320,14 +348,14 @@ SELECT
     partition, key, version, CASE WHEN status = 'PENDING' THEN gen_random_uuid() END, executor,
     CASE WHEN holds_slot THEN nextval('durable_claim_seq') END, CASE WHEN holds_slot THEN now() END,
     CASE WHEN status = 'SUCCESS' THEN now() END,
-    CASE WHEN status = 'WAITING' THEN now() + interval '1 hour' END,
+    CASE WHEN status = 'WAITING' THEN now() + wakes_in * interval '1 second' END,
     now() + expires_in * interval '1 second', interval '1 hour',
     0, 1, CASE WHEN status = 'ENQUEUED' THEN 0 ELSE 1 END, now(), now(), '[[], {}]', 'json', '{}', '{}', false
 FROM (
     SELECT *, CASE WHEN status = 'ENQUEUED' THEN seq END AS line
     FROM jsonb_to_recordset(%s::jsonb) AS given (
         id text, status text, queue text, priority int, seq bigint, partition text, key text, version text,
-        expires_in int, executor uuid, holds_slot bool
+        expires_in int, executor uuid, holds_slot bool, wakes_in int
     )
 ) AS given
 """
