@@ -339,7 +339,9 @@ class Claimer:
                 self._announce(result)
         return result
 
-    def _add_woken(self, claim: Claim, slots: int, queued_rank: int | None, *, is_ahead: bool = False) -> None:
+    def _add_woken(
+        self, claim: Claim, slots: int, queued_rank: int | None, *, is_ahead: bool = False
+    ) -> None:
         claim.add_woken(
             slots,
             queued_rank=queued_rank,

@@ -57,7 +57,7 @@ class LimitedClaim:
         served: Iterable[str] = (),
         before_rank: int | None = None,
     ) -> None:
-        """Set up the planner that will choose the runs. Only those that rank before `before_rank` are taken."""
+        """Set up the planner that will choose the runs. Only those ahead of `before_rank` are taken."""
         self.before_rank = END[0] if before_rank is None else before_rank
         self.next_rank = END[0]
         # Whether to give up, instead of looking for other runs, if other workers have locked all the limit

@@ -63,6 +63,7 @@ class Executor(models.Model):
     steps = models.JSONField(
         null=True, db_comment="Long steps at the last heartbeat: run id -> [[number, name, seconds]]"
     )
+    team = models.TextField(null=True, db_comment="Workers with the same value take turns to look for work")
     started_at = models.DateTimeField()
     heartbeat_at = models.DateTimeField()
     lease_expires_at = models.DateTimeField()

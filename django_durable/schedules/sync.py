@@ -21,7 +21,7 @@ from django.db.models import QuerySet
 
 from django_durable.core.options import NAMES
 from django_durable.database import routing
-from django_durable.database.notifications import TIMERS, notify_workers
+from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models.schedule import OPTIONS, Schedule
@@ -52,7 +52,7 @@ def sync(using: str, *, only_missing: bool = False) -> int:
     if missing:
         _inherit_pauses(missing, using)
         rows.bulk_create(missing, ignore_conflicts=True)  # Other workers may be starting at the same time.
-        notify_workers(using, TIMERS)
+        notify_workers(using, ANYTHING)  # Every worker has to look, because not all may have the new code.
     changed = len(missing)
     if only_missing:
         return changed

@@ -24,13 +24,14 @@ from django.dispatch import Signal
 
 from django_durable import discovery
 from django_durable.conf import Settings, settings
+from django_durable.core import formats
 from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.os_signals import fork_signals
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import logins, routing
 from django_durable.database.connections import close_unless_in_transaction
 from django_durable.database.losses import record_disruption
-from django_durable.database.notifications import ANYTHING, READY, RUNS, TIMERS, notify_workers
+from django_durable.database.notifications import ANYTHING, READY, RUNS, TIMERS, WORKERS, notify_workers
 from django_durable.exceptions.messages import excerpt
 from django_durable.maintenance.retention import Pruner
 from django_durable.signals import process_started, process_stopping
@@ -62,6 +63,7 @@ from django_durable.worker.services.monitors import (
     Watchdog,
 )
 from django_durable.worker.services.poller import Poller
+from django_durable.worker.services.team import Team, Turn
 from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.worker.signals import ExitStatus, StopRequests, Wakeup, log_stacks
@@ -116,7 +118,13 @@ class WorkerThreads:
         using = options.using
         self.using = using
         self.wakeup = wakeup
-        self.listener = Listener(routing.for_listening(using), on_notification=self._notified)
+        self.team = Team(
+            using,
+            _list_traits(options, settings),
+            get_executor=lambda: self.heartbeat.executor,
+            has_free_slot=lambda: self.poller.has_capacity,
+        )
+        self.listener = Listener(routing.for_listening(using), self._notified, self.team)
         self.failover = LeaveFrozenServer(using, settings.lease)
         self.writer = ResultWriter(using, self._wake_poller, lambda *work: self.poller.expect_work(*work))
         self.slots = Slots(
@@ -134,7 +142,7 @@ class WorkerThreads:
         self.heartbeat = Heartbeat(
             _build_registration(options, settings),
             options.heartbeat_file,
-            on_change=self._wake_poller,
+            on_change=self._registered,
             is_stuck=self._needs_restart,
             can_write=lambda: self.can_write,
             list_steps=self.slots.list_long_steps,
@@ -184,6 +192,7 @@ class WorkerThreads:
         """Stop claiming runs, and requeue those that were claimed but haven't started."""
         self._is_closing = True
         self.poller.close()
+        self.team.leave()
         if (executor := self.heartbeat.executor) is not None:
             self.excuses.excuse_loss(
                 executor
@@ -244,7 +253,8 @@ class WorkerThreads:
             needs_connection=True,
             on_outage=self._heartbeat_interrupted,
         )
-        services = [self.loop, self.served_queues, self.poller.notifier, self.poller.stray_runs, self.excuses]
+        services = [self.loop, self.served_queues, self.poller.notifier, self.team]
+        services += [self.poller.stray_runs, self.excuses]
         services += [BackupHeartbeat(self.heartbeat, pause, has_runs=lambda: bool(self.slots.active))]
         yield thread("poller", *services, longest_pause=1.0, needs_connection=True)
         if self.options.maintains:
@@ -268,6 +278,10 @@ class WorkerThreads:
     def _wake_poller(self) -> None:
         self.loop.request_tick()
 
+    def _registered(self) -> None:
+        self._wake_poller()
+        self.team.wake()
+
     def _is_registered(self) -> bool:
         return self.heartbeat.executor is not None
 
@@ -288,11 +302,13 @@ class WorkerThreads:
         # may be the very limit that a step keeps exceeding.
         record_disruption(self.using)
 
-    def _notified(self, subject: str) -> None:
+    def _notified(self, subject: str, turn: Turn) -> None:
         if subject.startswith(READY):
-            return self.poller.notify(subject.removeprefix(READY))
+            return self.poller.notify(subject.removeprefix(READY), turn)
+        if subject == WORKERS:
+            return self.team.notify()
         if subject != TIMERS:
-            self.poller.notify()
+            self.poller.notify(None, turn)
         if subject != RUNS:
             self.maintenance_timer.notify()
         if subject == ANYTHING:
@@ -340,6 +356,12 @@ def _build_registration(options: WorkerOptions, settings: Settings) -> Registrat
         slots=options.slots,
         async_slots=options.async_slots,
     )
+
+
+def _list_traits(options: WorkerOptions, settings: Settings) -> list[object]:
+    """Return what workers must have in common to do each other's work."""
+    queues = [sorted(options.queues), sorted(options.exclude)]
+    return [formats.current(), settings.app_version, *queues, options.maintains, options.schedules]
 
 
 def get_resident_megabytes() -> int:

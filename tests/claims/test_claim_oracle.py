@@ -17,7 +17,16 @@ from django_durable.models import RateStart, WorkflowStatus
 from django_durable.planner import plan
 from django_durable.planner.limits import limit_bucket
 from tests.claims.claimers import claimer_of
-from tests.support.queue_world import ELSEWHERE, HERE, PEER, PERIOD, QueueWorld, Row, random_woken, random_world
+from tests.support.queue_world import (
+    ELSEWHERE,
+    HERE,
+    PEER,
+    PERIOD,
+    QueueWorld,
+    Row,
+    random_woken,
+    random_world,
+)
 from tests.support.sizes import size
 
 SEEDS = int(os.environ.get("CLAIM_WORLDS", size(200, thorough=500)))

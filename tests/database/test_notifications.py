@@ -18,6 +18,7 @@ from django_durable.models import Queue, Schedule
 from django_durable.schedules.sync import sync
 from django_durable.testing import drain, shift
 from tests.support.still_clock import StillClock
+from tests.support.throttles import allow_notifications
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -25,8 +26,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 @pytest.fixture(autouse=True)
 def throttle(monkeypatch):
-    monkeypatch.setitem(notifications._throttles, "default", notifications.Throttle(notifications.PER_SECOND))
-    return notifications._throttles["default"]
+    allow_notifications(monkeypatch)
 
 
 @pytest.fixture
@@ -56,7 +56,7 @@ def received(payloads):
 
 @pytest.fixture
 def subjects(payloads):
-    return lambda: notifications.parse_subjects(payloads())
+    return lambda: set(notifications.parse_calls(payloads()))
 
 
 def on_another_connection(function):
@@ -142,13 +142,28 @@ def test_syncing_a_schedule_notifies_only_if_it_is_new_or_changed(received):
     assert [(sync("default"), received()) for _ in range(2)] == [(1, 1), (0, 0)]
 
 
-def test_notifications_are_throttled_separately_for_each_database(subjects, throttle, monkeypatch):
+def test_notifications_are_throttled_separately_for_each_database_and_subject(subjects, monkeypatch):
     StillClock(monkeypatch, "database.notifications")
     monkeypatch.setattr(notifications, "connections", {"default": connection, "other": connection})
-    throttle.take(notifications.PER_SECOND)
-    notifications.notify_workers("default", ANYTHING)
-    notifications.notify_workers("other", TIMERS)
-    assert subjects() == {TIMERS}
+    for _ in range(notifications.PER_SECOND + 1):
+        notifications.notify_workers("default", TIMERS)
+    subjects()
+    for using, subject, expected in [
+        ("default", TIMERS, set()),
+        ("other", TIMERS, {TIMERS}),
+        ("default", ANYTHING, {ANYTHING}),
+    ]:
+        notifications.notify_workers(using, subject)
+        assert subjects() == expected
+
+
+def test_the_last_notification_before_some_are_dropped_says_so(payloads, monkeypatch):
+    StillClock(monkeypatch, "database.notifications")
+    warnings = []
+    for _ in range(2 * notifications.PER_SECOND):
+        echo.enqueue()
+        warnings += [call.may_drop_next for call in notifications.parse_calls(payloads()).values()]
+    assert warnings == [False] * (len(warnings) - 1) + [True]
 
 
 def test_many_enqueues_to_one_queue_in_a_transaction_send_one_notification(
@@ -176,12 +191,11 @@ def test_an_open_transaction_does_not_delay_or_suppress_notifications_from_other
     assert received() == 0
 
 
-def test_a_transaction_begun_while_notifications_were_throttled_notifies_on_commit(
-    received, throttle, monkeypatch
-):
+def test_a_transaction_begun_while_notifications_were_throttled_notifies_on_commit(received, monkeypatch):
     clock = StillClock(monkeypatch, "database.notifications")
     for _ in range(notifications.PER_SECOND):
-        throttle.take()
+        echo.enqueue()
+    received()
     with transaction.atomic():
         echo.enqueue()
         clock.now += notifications.MAX_SILENCE

@@ -11,7 +11,6 @@ from django.db import IntegrityError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import control, schedule, schedules, workflow
-from django_durable.database import notifications
 from django_durable.exceptions import Deduplicated, DurableError, InvalidSchedule, UnknownWorkflow
 from django_durable.models import Queue, Schedule, WorkflowStatus
 from django_durable.runs import enqueue
@@ -20,6 +19,7 @@ from django_durable.schedules.firing import Scheduler
 from django_durable.schedules.sync import sync, sync_after_migrate
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.support.sent_statements import texts
+from tests.support.throttles import allow_notifications
 
 pytestmark = pytest.mark.django_db
 
@@ -163,7 +163,7 @@ def test_occurrences_missed_during_a_pause_are_not_caught_up(report):
 
 @pytest.mark.django_db(transaction=True)
 def test_setting_or_resuming_a_schedule_notifies_workers(report, monkeypatch):
-    monkeypatch.setitem(notifications._throttles, "default", notifications.Throttle(notifications.PER_SECOND))
+    allow_notifications(monkeypatch)
     for change in (
         lambda: schedules.set("nightly", report, cron=HOURLY),
         lambda: schedules.pause("nightly") and schedules.resume("nightly"),

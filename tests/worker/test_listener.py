@@ -9,11 +9,12 @@ from collections.abc import Iterator
 import pytest
 from django.db import connection
 
-from django_durable.database import notifications
+from django_durable.database import notifications, statements
 from django_durable.worker.services import listener as listener_module
 from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.listener import Listener
 from tests.lifecycle.workers import until
+from tests.support.throttles import allow_notifications
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -26,7 +27,7 @@ class Ear:
     def __init__(self) -> None:
         self.listener = Listener("default")
         self.notifications = threading.Semaphore(0)
-        self.listener.on_notification = lambda subject: self.notifications.release()
+        self.listener.on_notification = lambda subject, turn: self.notifications.release()
         self.service_thread = ServiceThread(
             "listener", self.listener, using="default", interrupt=self.listener.interrupt
         )
@@ -44,7 +45,7 @@ class Ear:
 
 @pytest.fixture
 def ear(monkeypatch: pytest.MonkeyPatch) -> Iterator[Ear]:
-    monkeypatch.setitem(notifications._throttles, "default", notifications.Throttle(1_000))
+    allow_notifications(monkeypatch, 1_000)
     ear = Ear()
     ear.service_thread.start()
     assert ear.hears_connect()
@@ -83,12 +84,11 @@ def test_the_listener_is_not_notified_of_a_rolled_back_enqueue(ear):
 def test_the_listener_triggers_an_extra_poll_after_a_burst_of_notifications():
     """Its sender may have dropped the notifications of later enqueues."""
     calls = []
-    listener = Listener("default", lambda subject: calls.append("poll"))
+    listener = Listener("default", lambda subject, turn: calls.append("poll"))
     listener.tick()
-    with connection.cursor() as cursor:
-        for _ in range(notifications.PER_SECOND):
-            cursor.execute("NOTIFY durable_line")
+    until(lambda: listener.tick() == 0 and len(calls) == 2)  # as after connecting
     calls.clear()
+    statements.fetch("notify_workers", notifications.build_params("runs", may_drop_next=True), "default")
     until(lambda: listener.tick() == 0 and len(calls) == 2)
     listener.finish()
 
@@ -96,7 +96,7 @@ def test_the_listener_triggers_an_extra_poll_after_a_burst_of_notifications():
 def test_the_listener_triggers_an_extra_poll_shortly_after_it_connects():
     """A sender may still be dropping notifications after a burst that the listener didn't hear."""
     calls = []
-    listener = Listener("default", lambda subject: calls.append("poll"))
+    listener = Listener("default", lambda subject, turn: calls.append("poll"))
     until(lambda: listener.tick() == 0 and len(calls) == 2, 3)
     listener.finish()
 

@@ -9,12 +9,13 @@ from django.contrib.postgres.functions import TransactionNow
 
 from django_durable import Status
 from django_durable.models import WorkflowStatus
+from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from django_durable.worker.services.timing import MAX_PAUSE, REREAD_INTERVAL, SOON
 from tests.factories import QueueFactory, WorkflowFactory
+from tests.races.stage import held
 from tests.support.mutants import in_sql
 from tests.support.still_clock import StillClock
-from tests.worker.test_poller import StillListener
 
 
 @pytest.fixture(autouse=True)
@@ -62,7 +63,7 @@ def test_the_timer_requeues_woken_runs_that_gave_up_their_slot(db):
     waiting = {"status": Status.WAITING, "queue": "light", "claim_seq": None}
     run = WorkflowFactory.create(**waiting, wake_at=past, seq=7)
     WorkflowFactory.create(**waiting, wake_at=TransactionNow() + timedelta(seconds=9))
-    listener = StillListener("default")
+    listener = Listener("default")
     listener.is_listening = True
     maintenance_timer = MaintenanceTimer("default", listener)
     assert maintenance_timer.tick() == 0
@@ -81,11 +82,10 @@ def answer_notification(maintenance_timer: MaintenanceTimer, clock: StillClock) 
     return waited
 
 
-def test_the_timer_responds_more_slowly_to_repeated_notifications_if_no_run_is_due(db, clock):
+def test_the_timer_pauses_between_repeated_notifications_if_no_run_is_due(db, clock):
     maintenance_timer = MaintenanceTimer("default")
-    waits = [answer_notification(maintenance_timer, clock) for _ in range(8)]
-    assert waits[0] == 0 < waits[1] <= SOON
-    assert MAX_PAUSE / 2 < waits[-1] <= MAX_PAUSE
+    waits = [answer_notification(maintenance_timer, clock) for _ in range(3)]
+    assert waits == pytest.approx([0, SOON, SOON])
     delayed(-1)
     assert maintenance_timer.tick() == 0
     assert answer_notification(maintenance_timer, clock) == 0
@@ -97,6 +97,31 @@ def test_the_timer_resets_its_backoff_after_a_period_without_notifications(db, c
         answer_notification(maintenance_timer, clock)
     clock.now += 1
     assert answer_notification(maintenance_timer, clock) == 0
+
+
+def test_the_timer_rests_when_another_worker_has_handled_a_due_run_until_it_is_notified(db, clock):
+    listener = Listener("default")
+    listener.is_listening = True
+    listener.team.choose_rest = lambda: 5.0
+    maintenance_timer = MaintenanceTimer("default", listener)
+    delayed(0.5)
+    assert maintenance_timer.tick() == 0.5
+    clock.now += 0.5
+    assert maintenance_timer.tick() == 5.0
+    clock.now += 1
+    assert maintenance_timer.tick() == 0.5
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_timer_looks_less_and_less_often_at_a_due_run_that_is_locked(clock):
+    maintenance_timer = MaintenanceTimer("default")
+    delayed(-0.1)
+    pauses = []
+    with held("SELECT FROM durable_workflow_status FOR UPDATE"):
+        for _ in range(7):
+            pauses.append(maintenance_timer.tick())
+            clock.now += pauses[-1]
+    assert (pauses[0], pauses[-1]) == (SOON, MAX_PAUSE)
 
 
 def test_repeated_polls_do_not_make_the_timer_sleep_past_the_next_due_run(db, clock):

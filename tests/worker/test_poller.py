@@ -49,16 +49,6 @@ class Lease:
     executor: UUID | None = None
 
 
-class StillListener(Listener):
-    """A listener without a connection. The test says whether it listens, and whether a burst is going on."""
-
-    is_in_burst = False
-
-    @property
-    def is_reliable(self) -> bool:
-        return self.is_listening and not self.is_in_burst
-
-
 class StillThreads:
     """Holds the executions that a thread pool was given. Those beyond its size are waiting for a thread."""
 
@@ -121,11 +111,19 @@ class StillPool(Slots):
 class Watch:
     """One poller at a standstill: each `tick` is what it would do by itself."""
 
-    def __init__(self, slots: int, interval: float = 1.0, *, listens: bool = False, **queues: object) -> None:
+    def __init__(
+        self,
+        slots: int,
+        interval: float = 1.0,
+        *,
+        listens: bool = False,
+        listener: Listener | None = None,
+        **queues: object,
+    ) -> None:
         self.lease = Lease()
         self.lease.executor = ExecutorFactory.create().id
         self.pool = StillPool(slots, ResultWriter("default"), "default")
-        self.listener = StillListener("default")
+        self.listener = listener or Listener("default")
         self.listener.is_listening = listens
         self.served_queues = ServedQueues("default", self.listener, interval, **queues)
         self.poller = Poller(self.served_queues, self.pool, self.pool.writer, self.lease, wake=self._wake)

@@ -33,6 +33,7 @@ from django_durable.worker.services import maintenance, poller, timing
 from django_durable.worker.signals import Wakeup
 from django_durable.worker.worker import WorkerThreads
 from tests.lifecycle.workers import LONGEST, until
+from tests.support.throttles import allow_notifications
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 ROUNDS = 100
@@ -55,8 +56,7 @@ def worker(settings, monkeypatch, per_second):
     monkeypatch.setattr(maintenance, "LISTENING_INTERVAL", NEVER)
     monkeypatch.setattr(timing, "LISTENING_INTERVAL", NEVER)
     monkeypatch.setattr(timing, "REREAD_INTERVAL", MOMENT)
-    monkeypatch.setattr(notifications, "PER_SECOND", per_second)
-    monkeypatch.setitem(notifications._throttles, "default", notifications.Throttle(per_second))
+    allow_notifications(monkeypatch, per_second)
     Queue.objects.set("default")
     Queue.objects.set("light", waiting_holds_slot=False)
     threads = WorkerThreads(WorkerOptions(using="default", slots=1), conf.settings(), Wakeup())

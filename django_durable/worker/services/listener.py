@@ -21,10 +21,11 @@ from django_durable.conf import settings
 from django_durable.core.run import Run
 from django_durable.database import notifications, statements
 from django_durable.database.connections import discard_connection, extra_connection, get_driver_connection
-from django_durable.database.notifications import Throttle
+from django_durable.database.notifications import Call
 from django_durable.database.prepared import is_behind_pooler, server_process
 from django_durable.database.shortages import is_connection_wanted
 from django_durable.worker.services.base import Service
+from django_durable.worker.services.team import ALONE, Team, Turn
 
 PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
 MAX_WAIT = 4.0  # seconds per wait, because a longer tick would count as stuck
@@ -43,33 +44,46 @@ logger = logging.getLogger("django_durable.worker")
 class Listener(Service):
     """Listens for PostgreSQL notifications, so that the worker learns of new work without polling.
 
-    It calls `on_notification()` with what to check, such as a queue.
+    It calls `on_notification()` with what to check, such as a queue, when it is this worker's turn.
     """
 
     name = "listener"
 
-    def __init__(self, using: str, on_notification: Callable[[str], None] = lambda subject: None) -> None:
+    def __init__(
+        self,
+        using: str,
+        on_notification: Callable[[str, Turn], None] = lambda subject, turn: None,
+        team: Team | None = None,
+    ) -> None:
         self.using = using
         self.on_notification = on_notification
-        self.is_listening = False
+        self.team = team or Team(using)
         self._received: list[str] = []
         self._interrupt_reader: socket.socket | None = None
         self._interrupt_writer: socket.socket | None = None
         self._selector: selectors.BaseSelector | None = None  # lasts as long as the connection
         self._last_received = 0.0
         self._has_warned = False
-        # This mirrors the senders' throttles. It never has more permits than any of them.
-        self._throttle = Throttle(notifications.PER_SECOND)
-        self._repeat_at = math.inf
+        self._unreliable_until = -math.inf
+        # When to check each subject, unless another notification about it arrives first.
+        self._check_at: dict[str, float] = {}
+
+    @property
+    def is_listening(self) -> bool:
+        return self.team.is_listening
+
+    @is_listening.setter
+    def is_listening(self, value: bool) -> None:
+        self.team.is_listening = value
+        self.team.notify()
 
     @property
     def is_reliable(self) -> bool:
         """Whether the worker can count on being notified of all new work.
 
-        This is False if the listener is disconnected, or if notifications are so frequent that their senders
-        may be throttling them.
+        This is False if the listener is disconnected, or if a sender may be dropping notifications.
         """
-        return self.is_listening and self._throttle.permits >= notifications.PER_SECOND / 2
+        return self.is_listening and time.monotonic() >= self._unreliable_until
 
     def interrupt(self) -> None:
         """Interrupt the wait for notifications."""
@@ -92,15 +106,15 @@ class Listener(Service):
             return RETRY_WHEN_FULL
         if not self.is_listening:
             return self._connect()
-        until_repeat = self._repeat_at - time.monotonic()
-        if until_repeat <= 0:
-            self._repeat_at = math.inf
-            # Senders may have dropped notifications since the last one, so check everything.
-            self.on_notification(notifications.ANYTHING)
+        first = min(self._check_at, key=self._check_at.__getitem__, default="")
+        until_check = self._check_at.get(first, math.inf) - time.monotonic()
+        if until_check <= 0:
+            del self._check_at[first]
+            self.on_notification(first, ALONE)
             return 0.0
         has_notifications = bool(self._received)
         if not has_notifications:
-            has_notifications = self._wait(min(until_repeat, MAX_WAIT))
+            has_notifications = self._wait(min(until_check, MAX_WAIT))
         if has_notifications:
             self._pass_on()
         elif time.monotonic() - self._last_received > PROBE_AFTER:
@@ -116,11 +130,8 @@ class Listener(Service):
             statements.fetch("listen", {}, self.using)
             self._raw.add_notify_handler(self._receive)
             self.is_listening = self._probe(self._send_from_elsewhere)
-        # A burst may be in progress, or may have just ended.
-        self._throttle.take(notifications.PER_SECOND)
-        self._repeat_at = time.monotonic() + notifications.MAX_SILENCE
-        # Notifications may have been missed while disconnected.
-        self.on_notification(notifications.ANYTHING)
+        # Notifications may have been missed while disconnected, and a sender may still be dropping them.
+        self._handle(notifications.ANYTHING, Call(may_drop_next=True))
         if self.is_listening:
             return 0.0
         if not self._has_warned:
@@ -193,17 +204,27 @@ class Listener(Service):
             other.connection.execute(sql.load("notify_test"), {"probe": probe})
 
     def _pass_on(self) -> None:
-        """Call `on_notification` for the notifications that have arrived, once for each distinct subject."""
+        """Handle the notifications that have arrived, once for each distinct subject."""
         self._last_received = time.monotonic()
         received = self._received
         self._received = []
-        self._throttle.take(received.count(""))  # Each transaction that notifies sends one empty payload.
-        subjects = notifications.parse_subjects(received)
-        if subjects and not self.is_reliable:
-            subjects = {notifications.ANYTHING}
-            self._repeat_at = self._last_received + notifications.MAX_SILENCE
-        for subject in subjects:
-            self.on_notification(subject)
+        for subject, call in notifications.parse_calls(received).items():
+            self._handle(subject, call)
+
+    def _handle(self, subject: str, call: Call) -> None:
+        """Answer a notification now if it is this worker's turn, and plan a later check if one is needed."""
+        now = time.monotonic()
+        if call.may_drop_next:
+            self._unreliable_until = now + notifications.MAX_SILENCE
+        turn = ALONE if subject in notifications.FOR_EVERYONE else self.team.answer(call)
+        if turn is None:
+            self._check_at[subject] = now + self.team.get_backup_delay(call)
+            return
+        if now < self._unreliable_until:
+            self._check_at[subject] = self._unreliable_until
+        else:
+            self._check_at.pop(subject, None)
+        self.on_notification(subject, turn)
 
     def _wait(self, seconds: float) -> bool:
         """Collect notifications. Return False if none arrived before the timeout or an interrupt."""
@@ -249,7 +270,13 @@ class CapacityNotifier(Service):
         self.using = using
         self._keys: set[str] = set()
         self._unfilled: Counter[str] = Counter()  # capacity freed since the last tick, by queue
+        self._calls: dict[str, int] = {}  # how many workers to call, by queue
         self._paused_until = 0.0
+
+    def call(self, queue: str, workers: int) -> None:
+        """Ask this many workers to claim from a queue, because it has more runs than this one can take."""
+        self._calls[queue] = workers
+        self.wake()
 
     def limit_freed(self, limit_key: str) -> None:
         """Notify other workers that this limit has capacity, since their queues may be waiting for it."""
@@ -272,6 +299,10 @@ class CapacityNotifier(Service):
             self._unfilled.subtract(run.queue for run in runs)
 
     def tick(self) -> float:
+        while self._calls:
+            queue, workers = self._calls.popitem()
+            call = notifications.build_params(notifications.READY + queue, workers)
+            statements.fetch("notify_workers", call, self.using)
         pause = self._paused_until - time.monotonic()
         if pause > 0:
             return pause
@@ -282,7 +313,8 @@ class CapacityNotifier(Service):
         params = {"keys": list(keys), "of_queue": any(count > 0 for count in unfilled.copy().values())}
         if not any(params.values()):
             return math.inf
-        sent = statements.fetch("notify_of_capacity", params | {"notify": notifications.RUNS}, self.using)
+        call = notifications.build_params(notifications.RUNS)
+        sent = statements.fetch("notify_of_capacity", {**params, **call}, self.using)
         if not sent:
             self._paused_until = time.monotonic() + IDLE_NOTIFIER_PAUSE
         return math.inf

@@ -63,12 +63,15 @@ class WorkerLoop(Service):
         if not can_skip_poll:
             until_poll = self.poller.poll_and_claim()
 
+        # If there is more work than this worker can take, call others.
+        until_call = self.poller.call_others()
+
         # Return the runs that were claimed ahead to their queues if they have waited too long for a slot.
         until_stall_check = self._claim_ahead.release_stalled(time.monotonic())
 
         # Wait for the next poll, the next write, or the next check for such runs.
         until_write = self.writer.due_in
-        return min(until_poll, until_write, until_stall_check)
+        return min(until_poll, until_call, until_write, until_stall_check)
 
     def finish(self) -> None:
         self.writer.finish()

@@ -23,7 +23,8 @@ from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
 from django_durable.worker.services.base import SPREAD, Service, vary
 from django_durable.worker.services.listener import Listener
-from django_durable.worker.services.timing import LISTENING_INTERVAL, REREAD_INTERVAL, Cooldown
+from django_durable.worker.services.team import LISTENING_INTERVAL, MAX_PAUSE
+from django_durable.worker.services.timing import REREAD_INTERVAL, SOON
 
 PRUNE_INTERVAL = 60.0
 SYNC_INTERVAL = 60.0
@@ -84,7 +85,9 @@ class MaintenanceTimer(Service):
         self.listener = listener
         self.scheduler = Scheduler(using) if schedules else None
         self.on_work = on_work
-        self._cooldown = Cooldown()
+        self._idle_until = -math.inf  # A flood of notifications without work is answered only this often.
+        self._timer_at = math.inf  # when the next tick is for a timer, as opposed to a notification
+        self._overdue_since = math.inf  # since when due work has been locked
         self._cursors = TimerCursors(using)
         self._turns = TurnCursor()
         self._oldest_turns = OldestTurns(using)
@@ -97,7 +100,7 @@ class MaintenanceTimer(Service):
 
         Call this when a PostgreSQL notification says that one may be due earlier than planned.
         """
-        self.wake_by(self._cooldown.ends_at)
+        self.wake_by(self._idle_until)
 
     def request_poll(self) -> int:
         """Ask this service to check for due delays, deadlines and schedules.
@@ -110,19 +113,28 @@ class MaintenanceTimer(Service):
 
     def tick(self) -> float:
         number = self._wanted_poll
+        is_for_timer = time.monotonic() >= self._timer_at
         due = self.next_due()
         first = min((seconds for seconds in due if seconds is not None), default=math.inf)
         done = self._enqueue_due(due)
         if _is_past(due.deadline) or _is_past(due.expiry):
             done += self._end_overdue()
-        self._cooldown.record(found_work=done > 0)
+        now = time.monotonic()
+        self._overdue_since = min(self._overdue_since, now) if first <= 0 and not done else math.inf
         if done:
+            self._idle_until = -math.inf
+            self._timer_at = math.inf
             return 0.0
+        self._idle_until = now + SOON
         self.last_idle_poll = number
         if first < -LONG_LOCK:
             report_lock("An overdue run or schedule", None, self.using)
+        # While due work is locked, the pause doubles.
+        pause = min(max(now - self._overdue_since, SOON), MAX_PAUSE)
+        rest = self.listener.team.choose_rest() if self.listener and is_for_timer else 0.0
+        until_due = max(first, pause, rest)
+        self._timer_at = now + until_due
         interval = LISTENING_INTERVAL if self.listener and self.listener.is_listening else REREAD_INTERVAL
-        until_due = max(first, self._cooldown.ends_at - time.monotonic())
         return min(interval, self._horizon or math.inf, until_due)
 
     def next_due(self) -> DueTimes:

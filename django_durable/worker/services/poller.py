@@ -26,9 +26,9 @@ from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.heartbeat import Heartbeat
 from django_durable.worker.services.listener import CapacityNotifier
 from django_durable.worker.services.strays import AdoptStrayRuns
+from django_durable.worker.services.team import ALONE, CALL_GROWTH, LISTENING_INTERVAL, Turn
 from django_durable.worker.services.timing import (
     IDLE,
-    LISTENING_INTERVAL,
     SOON,
     WORKER_LIMIT,
     FullPoll,
@@ -110,14 +110,14 @@ class Poller:
         executor = self.executor
         if executor is None:
             return math.inf
-        if not self._may_claim:
-            return SOON
         self.timing.follow_served_queues()
         claimer = self._prepare_claimer(executor)
         self.timing.take_notifications(claimer)
+        if not self._may_claim:
+            return SOON
         self._wake_on_free_slot = True  # Set this before the check, so that no wake-up is lost.
         # Keep polling while runs claimed ahead fill the slots, so that work in other queues is still found.
-        if not (self._has_capacity or self.slots.unstarted):
+        if not (self.has_capacity or self.slots.unstarted):
             return math.inf
 
         full_poll_number = self.timing.full_polls.requested
@@ -127,7 +127,7 @@ class Poller:
         if is_full_poll:
             self.timing.full_polls.last = FullPoll(full_poll_number, found_work or bool(self._backlogged))
 
-        if not self._has_capacity:
+        if not self.has_capacity:
             return math.inf
         self._wake_on_free_slot = bool(self._backlogged)
         return 0.0 if self.has_backlog else self.timing.until_next_poll
@@ -175,10 +175,40 @@ class Poller:
             self.timing.move_to_back(claim.state.queue.name)
         self.timing.record_claim(claim.claimer, claim.state, result, began)
 
-    def notify(self, queue: str | None = None) -> None:
+    def call_others(self) -> float:
+        """Call more workers to the queues whose work this one was the first to learn of, but can't take.
+
+        Return the seconds until such a queue has to be checked again.
+        """
+        led = self.timing.list_led_queues()
+        if not led or self._claimer is None or self.executor is None:
+            return math.inf
+        claimer = self._claimer
+        names = [state.queue.name for state in led if self._may_leave_work(state, claimer)]
+        if names:
+            found = claimer.queues_with_work(names)
+            self.timing.record_poll(claimer, names, found)
+            for name in found:
+                state = self.timing.queues[name]
+                self.notifier.call(name, state.turn.called * CALL_GROWTH)
+                state.turn = state.turn._replace(is_first=False)
+                state.record_backlog()
+                self._wake_on_free_slot = True
+        # Without a free slot, nothing else would poll them.
+        full = [state for state in self.timing.list_led_queues() if not self._can_take(state)]
+        return max(min((state.next_poll_at for state in full), default=math.inf) - time.monotonic(), 0.0)
+
+    def _may_leave_work(self, state: QueueState, claimer: Claimer) -> bool:
+        is_unpolled = not self._can_take(state) and state.next_poll_at <= time.monotonic()
+        return is_unpolled or state.readiness.has_backlog or state.is_at_worker_limit(claimer)
+
+    def _can_take(self, state: QueueState) -> bool:
+        return self.slots.capacity(state.queue.name) > 0 and self._may_claim
+
+    def notify(self, queue: str | None = None, turn: Turn = ALONE) -> None:
         """Ask the poller to claim new runs from `queue`, or to poll all queues if it is None. Thread-safe."""
         if queue is None or queue in self.served_queues.queues:
-            self.timing.notified.add(queue)
+            self.timing.notified[queue] = turn
             self.wake()
         elif self.served_queues.serves(queue):
             self.served_queues.notify()  # The queue may be new, or no longer paused.
@@ -271,7 +301,7 @@ class Poller:
         return self._suspects.allows_claims and self.may_begin()
 
     @property
-    def _has_capacity(self) -> bool:
+    def has_capacity(self) -> bool:
         # Even with no queues, a burst needs an empty poll before it can end.
         queues = self.served_queues.queues
         return not queues or any(self.slots.capacity(name) > 0 for name in queues)
@@ -294,7 +324,7 @@ class Poller:
         paused = self.served_queues.paused_names
         if claimer.identity.paused != paused:
             claimer.identity = replace(claimer.identity, paused=paused)
-            self.timing.notified.add(None)
+            self.timing.notified[None] = ALONE
         identity = claimer.identity
         skipped = self.slots.runner.deferrals.skipped_names(now)
         if identity.executor != executor or identity.skipped != skipped or now > self._check_version_at:

@@ -17,7 +17,6 @@ from typing import NamedTuple
 from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.cursors import COMMIT_MARGIN
 from django_durable.claims.rates import seconds_to_next_start
-from django_durable.core.retry import Backoff
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 from django_durable.exceptions.messages import closest, did_you_mean
 from django_durable.models import Queue
@@ -25,13 +24,12 @@ from django_durable.models.pause import extract_pauses, list_paused_names, selec
 from django_durable.planner.ordering import StoppedBy
 from django_durable.worker.services.base import FailureLog, Service
 from django_durable.worker.services.listener import Listener
+from django_durable.worker.services.team import ALONE, LISTENING_INTERVAL, MAX_PAUSE, Turn
 
-LISTENING_INTERVAL = 10.0  # seconds between polls while notifications are being received
 REREAD_INTERVAL = 1.0  # seconds between reads of the queues and timers without notifications
 MIN_INTERVAL = 0.005
 SHORTEST_PAUSE = 0.001
 SOON = 0.02  # seconds that another worker needs to finish a claim
-MAX_PAUSE = 0.25  # seconds; the longest that a worker waits when it has reason to expect work
 EARLY = 0.8  # After this fraction of its interval, a queue joins the polls of other queues.
 LEARN_WAKES = 1.0  # the maximum seconds from a suspension to the poll that learns when the run wakes
 JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
@@ -39,22 +37,6 @@ DEADLOCK = "40P01"  # Claims take locks in a fixed order, so a deadlock is a bug
 WORKER_LIMIT = "a per-worker limit"
 
 logger = logging.getLogger("django_durable.worker")
-
-
-class Cooldown:
-    """A growing pause before a worker reacts to notifications, while other workers keep taking the work."""
-
-    def __init__(self) -> None:
-        self.ends_at = -math.inf
-        self._misses = 0
-
-    def record(self, *, found_work: bool) -> None:
-        now = time.monotonic()
-        if found_work:
-            self.ends_at = -math.inf
-        elif now >= self.ends_at:
-            self._misses = self._misses + 1 if now < self.ends_at + MAX_PAUSE else 1
-            self.ends_at = now + Backoff(SOON, MAX_PAUSE, jitter=0.25).delay(self._misses)
 
 
 class ExtraPolls:
@@ -228,7 +210,10 @@ class QueueState:
         self.queue = queue
         self.interval = queue.interval
         # Even a queue with a backlog is polled, because only a poll finds runs that other workers have woken.
-        self.next_poll_at = 0.0
+        self._poll_at = 0.0
+        self._timer_at = math.inf  # when a suspended run wakes, or a rate limit allows a start
+        self._rests_until = -math.inf  # Until then, the worker leaves those timers to its team.
+        self.turn = ALONE  # this worker's part in getting the queue's current work started
         self.polled_at = -math.inf
         self.readiness = IDLE
         self.made_ready = 0  # runs that this worker has made ready since its last claim began
@@ -237,8 +222,16 @@ class QueueState:
         self._failure_log = FailureLog(f"Claiming from queue {queue.name!r}")
         self._logged_limit = ""
 
+    @property
+    def next_poll_at(self) -> float:
+        return min(self._poll_at, max(self._timer_at, self._rests_until))
+
     def poll_by(self, instant: float) -> None:
-        self.next_poll_at = min(self.next_poll_at, instant)
+        self._poll_at = min(self._poll_at, instant)
+
+    def add_timer(self, instant: float) -> None:
+        """Like `poll_by()`, for a time that other workers know of too, so that it may be left to them."""
+        self._timer_at = min(self._timer_at, instant)
 
     def joins_poll(self, now: float) -> bool:
         """Return whether to include this queue in a poll at the time `now`.
@@ -253,16 +246,31 @@ class QueueState:
         keys = readiness.stopped_by.limit_keys if readiness.stopped_by else ()
         return readiness.is_limited and (queue == self.queue.name or limit_key in keys)
 
-    def record_poll(self, now: float, jitter: float, *, has_work: bool) -> None:
+    def is_at_worker_limit(self, claimer: Claimer) -> bool:
+        """Return whether the limit that stopped the last claim may apply only to this worker."""
+        limits = claimer.hints[self.queue.name].limits
+        stopped_by = self.readiness.stopped_by
+        is_queue_full = stopped_by is not None and stopped_by.queue
+        has_worker_limit = limits is not None and limits.has_worker_limit
+        return self.readiness.is_limited and has_worker_limit and not is_queue_full
+
+    def record_poll(self, now: float, jitter: float, rest: float, *, has_work: bool) -> None:
+        """Record a poll. If it was for a timer, ignore timers for `rest` seconds or until runs are found."""
+        was_for_timer = now >= max(self._timer_at, self._rests_until)
+        self._rests_until = now + rest if was_for_timer else -math.inf
+        self._timer_at = math.inf
         self.polled_at = now
-        self.next_poll_at = now + self.interval * jitter
+        self._poll_at = now + self.interval * jitter
         self._expects_runs |= has_work and not self._had_work
         self._had_work = has_work
         if not has_work:
+            self.turn = ALONE
             self.stop_claiming()
 
     def record_claim(self, result: ClaimResult) -> None:
         self._failure_log.succeeded()
+        if result.runs:
+            self._rests_until = -math.inf
         if result.has_more or len(result.runs) < self.made_ready:
             self.start_claiming()
         elif result.found_limit_locked and not result.runs:
@@ -322,8 +330,9 @@ class PollTiming:
         self.served_queues = served_queues
         self.full_polls = FullPolls()
         self.queues: dict[str, QueueState] = {}  # in round-robin order
-        self.notified: set[str | None] = set()  # None stands for all queues.
-        self._cooldown = Cooldown()
+        self.notified: dict[str | None, Turn] = {}  # None stands for all queues.
+        self.team = served_queues.listener.team
+        self._idle_until = -math.inf  # A flood of notifications without work is answered only this often.
         self._extra_polls = ExtraPolls()
         self._clock_offset = 0.0  # the monotonic time minus the database's, as of the last claim
 
@@ -365,39 +374,52 @@ class PollTiming:
     def take_notifications(self, claimer: Claimer) -> None:
         """Schedule a claim or a poll for each pending notification of new work."""
         while self.notified:
-            queue = self.notified.pop()
-            instant = self._cooldown.ends_at  # in the future if the worker has just found no work
+            queue, turn = self.notified.popitem()
+            instant = self._idle_until
+            # Another worker calls for runs of any kind. Those that have woken are only found by a poll.
+            names_new_runs = turn.called == ALONE.called
             for name, state in self.queues.items():
+                if queue not in (name, None):
+                    continue
+                state.turn = turn
                 has_backlog = state.readiness.has_backlog
-                if name == queue and (has_backlog or instant <= time.monotonic()):
+                if name == queue and names_new_runs and (has_backlog or instant <= time.monotonic()):
                     state.start_claiming()
                     claimer.cursors.expire_poll(name)
-                elif queue in (name, None):
+                else:
                     # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
                     state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if has_backlog else instant)
 
+    def list_led_queues(self) -> list[QueueState]:
+        """Return the queues for which this worker has to call others if it can't take all their work."""
+        size = self.team.size if self.team.is_listening else 1
+        return [state for state in self.queues.values() if state.turn.is_first and state.turn.called < size]
+
     def record_poll(self, claimer: Claimer, names: list[str], found: list[str]) -> None:
         """Schedule the next poll of the queues in `names`. Those in `found` had work in this one."""
-        if not found:
-            self._cooldown.record(found_work=False)
-        # All queues get the same jitter, so that they continue to be polled together.
         now = time.monotonic()
+        if not found:
+            self._idle_until = now + SOON
+        # All queues get the same jitter, so that they continue to be polled together.
         jitter = random.uniform(1 - JITTER, 1 + JITTER)
+        rest = self.team.choose_rest()
         for name in names:
             state = self.queues[name]
-            state.record_poll(now, jitter, has_work=name in found)
+            state.record_poll(now, jitter, rest, has_work=name in found)
             seconds = claimer.hints[name].wakes_in
             if seconds is not None:
-                earliest = now + MIN_INTERVAL if name in found else self._cooldown.ends_at
-                state.poll_by(max(now + seconds, earliest))
+                state.add_timer(now + max(seconds, MIN_INTERVAL if found else SOON))
         self._plan_extra_poll()
 
     def record_claim(self, claimer: Claimer, state: QueueState, result: ClaimResult, began: float) -> None:
         """Decide from the result of a claim when to next poll its queue, or claim from it."""
         queue = state.queue.name
         state.record_claim(result)
-        self._cooldown.record(found_work=bool(result.runs))
+        self._idle_until = -math.inf if result.runs else time.monotonic() + SOON
+        if not (state.readiness.has_backlog or state.is_at_worker_limit(claimer)):
+            state.turn = ALONE  # Nothing is left for other workers.
         if result.runs:
+            self.team.record_claim(fills_slots=result.has_more)
             self._clock_offset = time.monotonic() - result.runs[0].started_us / 1_000_000
             self._extra_polls.record_claim(len(result.runs), began)
             self._plan_extra_poll()
@@ -410,14 +432,14 @@ class PollTiming:
         if result.has_rates and stopped_by is not None and limits is not None:
             seconds = seconds_to_next_start(queue, limits, stopped_by, began, claimer.using)
             if seconds is not None:
-                state.poll_by(time.monotonic() + max(seconds, MIN_INTERVAL))
+                state.add_timer(time.monotonic() + max(seconds, MIN_INTERVAL))
 
     def record_failure(self, state: QueueState, error: Exception) -> bool:
         """Record that a claim failed. If the cause was contention for locks, poll soon and return True."""
-        self._cooldown.record(found_work=False)
+        self._idle_until = time.monotonic() + SOON
         is_contended = state.record_failure(error)
         if is_contended:
-            state.poll_by(self._cooldown.ends_at)
+            state.poll_by(self._idle_until)
         return is_contended
 
     def record_end(self) -> bool:

@@ -8,7 +8,7 @@ import psycopg
 from django.db import OperationalError
 
 from django_durable.core.states import FINAL
-from django_durable.database.notifications import parse_subjects
+from django_durable.database.notifications import CALL, parse_calls
 from django_durable.worker.services.listener import Listener
 from tests.simulation import programs
 from tests.simulation.features.base import Family
@@ -60,7 +60,7 @@ class Notifications(Family):
 
     def _loses(self, payload: str) -> bool:
         """Most probes must arrive, or workers wouldn't rely on notifications at all."""
-        is_probe = bool(payload) and not parse_subjects([payload])
+        is_probe = bool(payload) and not (parse_calls([payload]) or CALL.fullmatch(payload))
         is_lost = self.rng.random() < self._loss * (0.1 if is_probe else 1)
         if is_lost:
             self.scheduler.log("FAULT: a notification is lost")

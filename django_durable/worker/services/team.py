@@ -1,0 +1,150 @@
+"""Shares the job of looking for work among workers, so that it doesn't cost more as the fleet grows.
+
+Every worker receives every notification. Workers that can do the same work form a *team*, and each
+notification has a random number that puts the team in an order. The first two workers answer it. A few more
+follow at doubling delays, unless another notification about that subject arrives first. If the first worker
+finds more than it can take, it calls four times as many. See "Who looks for work" in docs/claim.md.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import random
+import time
+from collections.abc import Callable
+from typing import NamedTuple
+from uuid import UUID
+
+from django_durable.core.retry import Backoff
+from django_durable.database.notifications import FIRST_CALLED, WORKERS, Call, notify_workers
+from django_durable.models import Executor
+from django_durable.worker.services.base import Service, vary
+
+LISTENING_INTERVAL = 10.0  # seconds between polls while notifications are being received
+MAX_PAUSE = 0.25  # seconds; the longest that a worker waits when it has reason to expect work
+BACKUP_DELAYS = Backoff(MAX_PAUSE, LISTENING_INTERVAL)
+CALL_GROWTH = 4  # Each call is for this many times more workers than the last.
+EXTRA_ANSWERS = 4  # how many notifications a worker answers out of turn when free slots seem to be scarce
+PRIME = 2**61 - 1
+
+
+class Turn(NamedTuple):
+    """A worker's part in answering a notification."""
+
+    called: int = FIRST_CALLED  # how many workers of the team are answering it
+    is_first: bool = True  # whether this one has to call more of them if it can't take all the work
+
+
+ALONE = Turn()
+
+
+class Team(Service):
+    """Keeps track of the other workers that can do what this one does, and decides whose turn it is.
+
+    `traits` are the options that determine what a worker does, such as its queues. Workers needn't agree on
+    who is in the team: one that is unknown to the others only adds an answer, and if a dead one is still
+    known, the next in order answers.
+    """
+
+    name = "Reading the team"
+
+    def __init__(
+        self,
+        using: str,
+        traits: object = None,
+        *,
+        get_executor: Callable[[], UUID | None] = lambda: None,
+        has_free_slot: Callable[[], bool] = lambda: True,
+    ) -> None:
+        self.using = using
+        self.traits = traits
+        self.get_executor = get_executor
+        self.has_free_slot = has_free_slot
+        self.is_listening = False
+        self._executor: UUID | None = None
+        self._name: str | None = None  # as stored in the worker's `Executor` row
+        self._others: list[UUID] = []
+        self._has_left = False
+        self._read_at = -math.inf
+        self._extra_answers = 0
+        self._was_out_of_turn = False
+
+    @property
+    def size(self) -> int:
+        return len(self._others) + 1
+
+    def answer(self, call: Call) -> Turn | None:
+        """Return this worker's part in answering a notification now, or None if that is left to others."""
+        position = self._get_position(call)
+        if position >= call.workers:
+            if not (self._extra_answers and self.has_free_slot()):
+                return None
+            self._extra_answers -= 1
+        self._was_out_of_turn = position >= FIRST_CALLED
+        return Turn(call.workers, is_first=position == 0)
+
+    def get_backup_delay(self, call: Call) -> float:
+        """Return the seconds after which to answer a notification in case those who were called are dead."""
+        # The delay doubles with each position, until the regular poll would come first.
+        delay = BACKUP_DELAYS.delay(self._get_position(call) - call.workers + 1)
+        return delay if delay < LISTENING_INTERVAL else math.inf
+
+    def record_claim(self, *, fills_slots: bool) -> None:
+        """Note that this worker has claimed runs."""
+        # If it is full now, or has got runs that were meant for others, then few workers may have free slots.
+        # It saves the time of a call if those few answer without waiting for their turn.
+        if fills_slots or self._was_out_of_turn:
+            self._extra_answers = EXTRA_ANSWERS
+
+    def choose_rest(self) -> float:
+        """Return for how many seconds to ignore timers, after another worker has handled the last one.
+
+        That worker handles the next one too. In case it can't, the others look about eight times a second
+        between them.
+        """
+        return random.uniform(0, MAX_PAUSE * max(self.size - FIRST_CALLED, 0))
+
+    def notify(self) -> None:
+        """Reread the team soon, because it may have changed."""
+        self.wake_by(self._read_at + MAX_PAUSE)
+
+    def leave(self) -> None:
+        """Tell the others not to count on this worker any longer."""
+        self._has_left = True
+        self.wake()
+
+    def tick(self) -> float:
+        self._read_at = time.monotonic()
+        executor = self.get_executor()
+        if executor is None:
+            return LISTENING_INTERVAL
+        name = None if self._has_left else json.dumps([self.traits, self.is_listening])
+        executors = Executor.objects.using(self.using)
+        if (executor, name) != (self._executor, self._name):
+            executors.filter(pk=executor).update(team=name)
+            if self._others:
+                notify_workers(self.using, WORKERS)
+            self._executor = executor
+            self._name = name
+        others = (
+            executors.none() if name is None else executors.alive().filter(team=name).exclude(pk=executor)
+        )
+        self._others = list(others.values_list("pk", flat=True))
+        return vary(LISTENING_INTERVAL)
+
+    def finish(self) -> None:
+        if self._has_left and self._others:  # The thread has stopped before it could tell them.
+            self.tick()
+
+    def _get_position(self, call: Call) -> int:
+        """Return how many workers of the team come before this one in the order of this notification."""
+        if self._executor is None:
+            return 0
+        own = _shuffle(self._executor, call.number)
+        return sum(_shuffle(other, call.number) < own for other in self._others)
+
+
+def _shuffle(executor: UUID, number: int) -> int:
+    """Return a worker's sort key, which is the same in every process and varies with `number`."""
+    return executor.int * (number + 1) % PRIME

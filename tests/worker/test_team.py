@@ -1,0 +1,194 @@
+"""Workers take turns to look for work, so that a job costs the same in a large fleet, and starts as soon."""
+
+from __future__ import annotations
+
+import random
+from collections import Counter
+from datetime import timedelta
+from uuid import UUID
+
+import pytest
+from django.db.models.functions import Now
+
+from django_durable import Status
+from django_durable.database import notifications
+from django_durable.models import Executor, Queue, WorkflowStatus
+from django_durable.worker.services.team import MAX_PAUSE
+from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
+from tests.support.still_clock import StillClock
+from tests.worker.fleet import MODULES, Fleet
+from tests.worker.test_poller import ready
+
+pytestmark = pytest.mark.django_db
+LARGE = 32
+
+
+@pytest.fixture(autouse=True)
+def clock(monkeypatch) -> StillClock:
+    rng = random.Random(1)
+    create = ExecutorFactory.create
+    monkeypatch.setattr(ExecutorFactory, "create", lambda: create(id=UUID(int=rng.getrandbits(128))))
+    monkeypatch.setattr(notifications, "_numbers", rng)
+    for module in ("team", "timing"):
+        monkeypatch.setattr(f"django_durable.worker.services.{module}.random", rng)
+    return StillClock(monkeypatch, *MODULES)
+
+
+def occupy(fleet: Fleet, runs: int) -> None:
+    """Start runs that don't end."""
+    fleet.keeps_runs = True
+    ready(runs)
+    fleet.notify()
+    fleet.run_for(1.0)
+    fleet.keeps_runs = False
+
+
+@pytest.mark.parametrize("size", [2, LARGE])
+def test_two_workers_look_for_each_job_of_a_steady_stream(clock, size):
+    fleet = Fleet(clock, size)
+    assert {fleet.pick_up(0.1) for _ in range(40)} == {0.0}
+    assert (fleet.claims, fleet.calls) == (2 * 40, 0)
+    assert fleet.polls <= size
+
+
+def test_the_jobs_of_a_stream_are_spread_over_the_workers(clock):
+    fleet = Fleet(clock, 8)
+    for _ in range(80):
+        fleet.pick_up(0.05)
+    assert max(Counter(fleet.starters).values()) < 80 / 3
+
+
+def test_a_rare_job_costs_only_a_few_more_claims(clock):
+    fleet = Fleet(clock, LARGE)
+    fleet.pick_up(30.0)
+    assert fleet.claims <= 8
+
+
+def test_a_burst_starts_at_once_on_all_workers(clock):
+    fleet = Fleet(clock, LARGE)
+    began = clock.now
+    occupy(fleet, 5 * LARGE)
+    assert len(fleet.starts) == 5 * LARGE
+    assert fleet.starts[-1] - began < 0.001
+
+
+def test_a_burst_starts_although_its_notification_was_dropped(clock):
+    fleet = Fleet(clock, LARGE)
+    fleet.pick_up(0.01, in_burst=True)
+    fleet.keeps_runs = True
+    ready(4 * LARGE)
+    fleet.run_for(0.1)
+    assert len(fleet.starts) == 1 + 4 * LARGE
+
+
+def test_a_queue_with_few_workers_is_served_at_once_beside_a_busy_one(clock):
+    QueueFactory.create(name="rare")
+    fleet = Fleet(clock, 1)
+    fleet.due.clear()
+    Executor.objects.all().delete()
+    fleet.add(16, only=("default",))
+    fleet.add(1, only=("rare",))
+    for _ in range(10):
+        fleet.pick_up(0.05, in_burst=True)
+        assert fleet.pick_up(0.05, "rare") == 0.0
+
+
+def test_a_dead_worker_delays_no_job(clock):
+    fleet = Fleet(clock, 4)
+    fleet.pick_up(1.0)
+    del fleet.due[fleet.starters[-1]]
+    assert {fleet.pick_up(0.1) for _ in range(30)} == {0.0}
+
+
+def test_other_workers_step_in_if_both_that_are_called_are_dead(clock):
+    fleet = Fleet(clock, 3)
+    for worker in list(fleet.due)[:2]:
+        del fleet.due[worker]
+    assert {fleet.pick_up(1.0) for _ in range(20)} == {0.0, MAX_PAUSE}
+
+
+@pytest.mark.parametrize("how", ["stops", "stops listening", "loses its lease"])
+def test_the_others_no_longer_count_on_a_worker_that(clock, how):
+    fleet = Fleet(clock, 8)
+    survivor, *others = fleet.due
+    for worker in others:
+        del fleet.due[worker]
+        if how == "stops":
+            worker.listener.team.leave()
+        elif how == "stops listening":
+            worker.listener.is_listening = False
+        else:
+            Executor.objects.filter(pk=worker.lease.executor).update(lease_expires_at=Now() - timedelta(1))
+        worker.listener.team.tick()
+    survivor.listener.team.tick()
+    assert {fleet.pick_up(0.1) for _ in range(10)} == {0.0}
+
+
+@pytest.mark.parametrize("slots", [1, 5])
+def test_the_last_free_slot_of_a_fleet_is_found_at_once_and_then_without_calls(clock, slots):
+    fleet = Fleet(clock, 16, slots)
+    occupy(fleet, 16 * slots - 1)
+    assert fleet.pick_up(0.1) == 0.0
+    (free,) = [worker for worker in fleet.due if worker.poller.has_capacity]
+    for worker in fleet.due:
+        worker.poller.notifier.call = lambda queue, workers: None
+    assert {fleet.pick_up(0.1) for _ in range(20)} == {0.0}
+    assert set(fleet.starters[-20:]) == {free}
+
+
+def test_a_job_that_finds_every_slot_taken_starts_when_any_is_freed(clock):
+    fleet = Fleet(clock, 16, 1)
+    for _ in range(16):
+        occupy(fleet, 1)
+    for worker in list(fleet.due)[:5]:
+        occupy(fleet, 1)
+        fleet.keeps_runs = True
+        worker.pool.end(worker.pool.owned[0])
+        fleet.run_for(0.001)
+        assert not WorkflowStatus.objects.filter(status=Status.ENQUEUED).exists()
+
+
+@pytest.mark.parametrize("limit", ["worker_concurrency", "partition_worker_concurrency"])
+def test_a_worker_at_a_limit_of_its_own_calls_others(clock, limit):
+    Queue.objects.set("default", **{limit: 1})
+    fleet = Fleet(clock, 16)
+    fleet.keeps_runs = True
+    assert {fleet.pick_up(0.1) for _ in range(16)} == {0.0}
+
+
+class Sleepers:
+    """Runs that wake every tenth of a second. The database's clock goes on, so their times are rewritten."""
+
+    def __init__(self, fleet: Fleet, count: int) -> None:
+        self.fleet = fleet
+        self.runs = WorkflowFactory.create_batch(count, status=Status.WAITING, input="", started_at=Now())
+        self.times = [fleet.clock.now + 1 + number / 10 for number in range(count)]
+        for worker in fleet.due:
+            worker.tick = self._rewrite_before(worker.tick)
+
+    def _rewrite_before(self, tick):
+        def rewrite_and_tick():
+            waiting = WorkflowStatus.objects.filter(status=Status.WAITING)
+            now = self.fleet.clock.now
+            upcoming = [(run, at) for run, at in zip(self.runs, self.times, strict=True) if at > now - 1]
+            for run, at in upcoming[:12]:
+                # A run that is not due must not become due while the worker makes its queries.
+                seconds = at - now if at > now + 0.05 else -1
+                waiting.filter(pk=run.pk).update(wake_at=Now() + timedelta(seconds=seconds))
+            return tick()
+
+        return rewrite_and_tick
+
+
+@pytest.mark.slow
+def test_few_workers_poll_for_each_run_that_wakes(clock):
+    fleet = Fleet(clock, LARGE)
+    sleepers = Sleepers(fleet, 40)
+    WorkflowStatus.objects.update(wake_at=Now() + timedelta(hours=1))
+    fleet.notify(None, LARGE)
+    fleet.run_for(2.0)
+    fleet.polls = 0
+    fleet.run_for(3.0)
+    assert len(fleet.starts) == 40
+    assert max(start - due for start, due in zip(fleet.starts, sleepers.times, strict=True)) < 0.05
+    assert fleet.polls < 30 * 4
