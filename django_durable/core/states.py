@@ -43,18 +43,22 @@ UNDO_FAILED = "undo_failed"
 APPROVAL = "approval"
 IN_FLIGHT = "in_flight"
 
-# The names that users type for statuses and labels.
+# The usual names of the statuses and labels, which the commands print.
 STATUSES: dict[str, str] = {label.lower(): status for status, label in LABELS.items()} | {
     "retrying": RETRYING,
     "timed-out": TIMED_OUT,
     "undo-failed": UNDO_FAILED,
 }
-# The admin shows a few more.
-ADMIN_STATUSES = STATUSES | {
+# Every name by which a user can select runs: those above, the admin's others, and the values in its URLs.
+ALL_STATUSES: dict[str, str] = {
+    **STATUSES,
     "missing-code": WITHOUT_CODE,
-    "unsuccessful-undos": UNDO_FAILED,
     "waiting-for-approval": APPROVAL,
     "counts-toward-limits": IN_FLIGHT,
+    "unsuccessful-undos": UNDO_FAILED,
+    "canceled": Status.CANCELLED,
+    "parked": Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED,
+    **{value.lower().replace("_", "-"): value for value in (*Status, WITHOUT_CODE, APPROVAL, IN_FLIGHT)},
 }
 
 PARKED = Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED
@@ -99,7 +103,7 @@ SOURCES = {verb: statuses for verb, (statuses, _result) in TRANSITIONS.items()} 
 SOURCES["resume_stopped"] = SOURCES["resume"] - ACTIVE
 
 
-def find_status(name: str, names: Mapping[str, str] = STATUSES) -> str | None:
+def find_status(name: str, names: Mapping[str, str] = ALL_STATUSES) -> str | None:
     """Return the status for a name that a user typed, such as "failed", or None if the name is unknown."""
     # Some results, such as TIMED_OUT, are derived from several columns and never stored in `status`.
     return names.get(re.sub(r"[ _]", "-", name.strip().lower()))

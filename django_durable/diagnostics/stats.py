@@ -7,15 +7,24 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import NamedTuple
 
-from django.db.models import BooleanField, F, Func, OuterRef, Q, Subquery, TextField, Value
+from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, Subquery, TextField, Value
 from django.db.models.fields.json import KT
 from django.db.models.functions import Coalesce
 
 from django_durable import sql
-from django_durable.core.states import FINAL, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
+from django_durable.core.states import (
+    APPROVAL,
+    FINAL,
+    IN_FLIGHT,
+    RETRYING,
+    TIMED_OUT,
+    UNDO_FAILED,
+    WITHOUT_CODE,
+    Status,
+)
 from django_durable.database import statements
 from django_durable.diagnostics.reasons import AbleWorkers, Reason
-from django_durable.models import WorkflowStatus
+from django_durable.models import Event, WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
 from django_durable.models.workflow import UNDO_WORKFLOW
 
@@ -60,7 +69,21 @@ def has_status(status: str) -> Q:
         return Q(status=Status.DELAYED, seq__isnull=False, error__isnull=False) & ~Q(error=of_attempt)
     if status == UNDO_FAILED:
         return Q(name=UNDO_WORKFLOW, status__in=sorted(FINAL - {Status.SUCCESS}))
+    if status == APPROVAL:
+        return _waits_for_approval()
+    if status == IN_FLIGHT:
+        return Q(claim_seq__isnull=False)
     return Q(status=status) & INDEX_HINTS.get(Status(status), Q())
+
+
+def _waits_for_approval() -> Q:
+    """Build a filter for the runs that are waiting for someone to approve an agent's tool call."""
+    topic, end = APPROVAL_TOPIC, APPROVAL_TOPIC + statements.LAST_LETTER
+    # Match the prefix with a range, because the index on `wait_topic` cannot serve LIKE.
+    one = Q(wait_topic__gte=topic, wait_topic__lt=end, wait_topic__startswith=topic)
+    # A run that waits for several things has the topic "any", so look for its approval request instead.
+    asks = Exists(Event.objects.filter(workflow_id=OuterRef("pk"), key=APPROVAL_EVENT).exclude(value="[]"))
+    return Q(status=Status.WAITING) & (one | Q(asks, wait_topic="any"))
 
 
 @dataclass(frozen=True, slots=True)

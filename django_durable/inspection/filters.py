@@ -1,28 +1,32 @@
-"""Finds and counts runs by status, name, queue, time, attributes and related model instances."""
+"""Finds and counts runs for the admin, the management commands and `control`."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, fields
 from datetime import datetime
 from functools import reduce
-from operator import or_
+from operator import and_, or_
 from typing import Any
+from uuid import UUID
 
 from django.db.models import Count, Q, QuerySet
 from django.db.models.functions import TruncDay, TruncHour
 
-from django_durable.core.header_keys import BOUNCES_HEADER
+from django_durable import discovery
+from django_durable.core.header_keys import BOUNCES_HEADER, FOLLOWS_HEADER
 from django_durable.core.options import Options
-from django_durable.core.states import STATUSES, Status, find_status
+from django_durable.core.states import ALL_STATUSES, RETRYING, find_status
 from django_durable.core.validators import check_aware_datetime, check_boolean, check_integer, invalid
 from django_durable.database import statements
 from django_durable.diagnostics.stats import has_status
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
+from django_durable.inspection.search import has_attributes, has_error, matches_search, with_kind
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
+from django_durable.payloads.redaction import redacts
 from django_durable.payloads.row_keys import Rows, build_row_keys
 from django_durable.runs.refusals import STAND_IN
 from django_durable.workflows.calls.handle import AnyRun, get_run_ids, to_list
@@ -48,7 +52,8 @@ ChosenIds = AnyRun | Collection[AnyRun] | None
 class Filters:
     """Criteria for selecting runs.
 
-    None matches every run, and a collection matches any of its values. Datetimes must be aware.
+    None matches every run, and a collection matches any of its values, except that all the terms of
+    `search` must match. Datetimes must be aware.
     """
 
     ids: ChosenIds = None
@@ -64,7 +69,10 @@ class Filters:
     parent: ChosenIds = None
     forked_from: ChosenIds = None
     schedule: Strings = None
+    error: Strings = None  # the class of the error that made the run fail
+    search: Strings = None  # what a user would type into the admin's search box
     has_parent: bool | None = None
+    is_top_level: bool | None = None  # neither a child nor a follow-up, such as an undo
     is_fork: bool | None = None  # forked from another run
     is_debounced: bool | None = None
     attributes: dict[str, Any] | None = None
@@ -80,7 +88,7 @@ class Filters:
     limit: int | None = 100
 
     def __post_init__(self) -> None:
-        for name in (*COLUMNS, "status", "id_prefix"):
+        for name in (*COLUMNS, *CONDITIONS, "search"):
             object.__setattr__(self, name, _check_strings(name, getattr(self, name)))
         for name in (f"{event}_{side}" for event in TIMESTAMPS for side in ("after", "before")):
             if getattr(self, name) is not None:
@@ -117,13 +125,17 @@ def build_filters(filters: object, given: Mapping[str, Any]) -> Filters:
 
 def parse_status(name: str) -> str:
     """Convert a name such as "ERROR", "failed" or "Timed out" to a status value, or raise InvalidOption."""
-    if name in set(Status):
-        return name
     if (status := find_status(name)) is None:
-        raise InvalidOption(
-            f"unknown status {quoted(name)}; choose from {', '.join(STATUSES)}, or pass a Status"
-        )
+        raise InvalidOption(f"unknown status {quoted(name)}; choose from {', '.join(list_status_names())}")
     return status
+
+
+def list_status_names() -> list[str]:
+    """Return the usual name of each status and label."""
+    names: dict[str, str] = {}
+    for name, status in ALL_STATUSES.items():
+        names.setdefault(status, name)
+    return list(names.values())
 
 
 def _check_strings(name: str, value: Any) -> tuple[str, ...] | None:
@@ -141,7 +153,6 @@ COLUMNS = {
     "queue": "queue",
     "name": "name",
     "app_version": "app_version",
-    "executor": "executor_id",
     "partition_key": "partition_key",
     "limit_key": "limit_key",
     "deduplication_id": "deduplication_id",
@@ -152,10 +163,28 @@ COLUMNS = {
 RUN_FILTERS = ("ids", "parent", "forked_from")
 KINDS = {
     "has_parent": Q(parent__isnull=False),
+    "is_top_level": Q(parent=None) & ~Q(headers__has_key=FOLLOWS_HEADER),
     "is_fork": Q(forked_from__isnull=False),
     "is_debounced": Q(headers__has_key=BOUNCES_HEADER),
 }
 TIMESTAMPS = {"created": "created_at", "started": "started_at", "completed": "completed_at"}
+NO_RUNS = Q(pk__in=[])
+
+
+def _has_executor(executor: str) -> Q:
+    try:
+        return Q(executor=UUID(executor))
+    except ValueError:
+        return NO_RUNS
+
+
+# The other filters that match any of several strings, with the function that builds the condition for one.
+CONDITIONS: dict[str, Callable[[str], Q]] = {
+    "status": has_status,
+    "error": has_error,
+    "executor": _has_executor,
+    "id_prefix": lambda prefix: Q(pk__startswith=prefix),
+}
 
 
 def find(filters: Filters, using: str) -> list[WorkflowStatus]:
@@ -182,30 +211,42 @@ def count(filters: Filters, by: tuple[str, ...], using: str) -> Counts:
 
 def build_queryset(filters: Filters, using: str) -> QuerySet[WorkflowStatus]:
     runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using).exclude(name=STAND_IN)
+    return runs.filter(build_condition(filters, using))
+
+
+def build_condition(filters: Filters, using: str) -> Q:
+    """Build the query condition for the runs that match all the filters."""
+    wanted = Q()
     for name, column in COLUMNS.items():
-        value = getattr(filters, name)
-        if value is not None:
-            runs = runs.filter(**{f"{column}__in": _storable(value)})
+        if (value := getattr(filters, name)) is not None:
+            wanted &= Q((f"{column}__in", _storable(value)))
     for name, column in TIMESTAMPS.items():
-        after, before = getattr(filters, f"{name}_after"), getattr(filters, f"{name}_before")
-        runs = runs.filter(**{f"{column}__gte": after}) if after is not None else runs
-        runs = runs.filter(**{f"{column}__lt": before}) if before is not None else runs
-    if filters.status is not None:
-        runs = runs.filter(reduce(or_, map(has_status, filters.status), Q(pk__in=[])))
-    if filters.id_prefix is not None:
-        begins = [Q(pk__startswith=prefix) for prefix in _storable(filters.id_prefix)]
-        runs = runs.filter(reduce(or_, begins)) if begins else runs.none()
+        for side, lookup in (("after", "gte"), ("before", "lt")):
+            if (value := getattr(filters, f"{name}_{side}")) is not None:
+                wanted &= Q((f"{column}__{lookup}", value))
+    for name, build in CONDITIONS.items():
+        if (value := getattr(filters, name)) is not None:
+            wanted &= reduce(or_, map(build, _storable(value)), NO_RUNS)
     for name, kind in KINDS.items():
-        value = getattr(filters, name)
-        if value is not None:
-            runs = runs.filter(kind) if value else runs.exclude(kind)
+        if (value := getattr(filters, name)) is not None:
+            wanted &= kind if value else ~kind
     if filters.about is not None:
-        runs = runs.filter(is_about(build_row_keys(filters.about)))
+        wanted &= is_about(build_row_keys(filters.about))
     if filters.attributes is not None:
-        runs = runs.filter(attributes__contains=filters.attributes)
-        # This redundant condition lets PostgreSQL use the partial index.
-        runs = runs.exclude(attributes={}) if filters.attributes else runs
-    return runs
+        wanted &= has_attributes(filters.attributes)
+    if filters.search is not None:
+        retrying = RETRYING in (filters.status or ())
+        found = [_matches_term(term, using, retrying=retrying) for term in filters.search]
+        wanted &= reduce(and_, found) if found else NO_RUNS
+    return wanted
+
+
+def _matches_term(term: str, using: str, *, retrying: bool) -> Q:
+    """Build a filter for the runs that the admin finds for a user who has every permission."""
+    if not statements.is_storable(term):
+        return NO_RUNS
+    discovery.import_available()  # A search needs the names of the workflows and of their parameters.
+    return matches_search(with_kind(term, using, payloads=not redacts()), using, retrying=retrying)
 
 
 def _storable(strings: Collection[str]) -> list[str]:

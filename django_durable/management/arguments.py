@@ -12,20 +12,18 @@ from typing import Any
 
 from django.core.management.base import CommandError
 from django.db.models import Q, QuerySet
-from django.db.models.lookups import In
 from django.utils import timezone
 from django.utils.dateparse import parse_datetime, parse_time
 
 from django_durable.core.durations import LARGEST_FIRST, looks_like_duration, read
-from django_durable.core.options import Options
-from django_durable.core.states import STATUSES, Status, find_status, sources
+from django_durable.core.states import sources
 from django_durable.database.statements import aware, is_storable
 from django_durable.diagnostics.reasons import format_error_type
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
-from django_durable.inspection.filters import Filters, build_queryset
+from django_durable.inspection.filters import Filters, build_queryset, list_status_names, parse_status
+from django_durable.inspection.search import has_attributes
 from django_durable.models import WorkflowStatus
-from django_durable.models.fields import ErrorCause
 from django_durable.registry import workflows
 from django_durable.runs.commands import check_step, preview
 from django_durable.runs.refusals import Refusal
@@ -33,10 +31,6 @@ from django_durable.workflows.calls.base import by_database
 from django_durable.workflows.calls.handle import get_addresses
 
 BATCH = 500  # runs in one transaction
-OTHER_STATUS_NAMES = {status.lower().replace("_", "-"): status for status in Status} | {
-    "canceled": Status.CANCELLED,
-    "parked": Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED,
-}
 TEXT_FILTERS = {
     "name": "workflow name",
     "queue": "queue name",
@@ -45,6 +39,9 @@ TEXT_FILTERS = {
     "partition_key": "partition key",
     "app_version": "app version that the run is bound to",
     "about": "row that the run is about, such as shop.order:7",
+    "parent": "id of the run that started it",
+    "executor": "id of the worker that is executing it",
+    "search": "what you would type into the admin's search box; if repeated, all must match",
 }
 TIME_FILTERS = {
     "created_after": (
@@ -115,12 +112,10 @@ def _parse_clock(text: str) -> time | None:
 
 def parse_statuses(text: str) -> list[str]:
     """Parse a comma-separated list of status names, such as "failed,timed-out"."""
-    known, found = STATUSES | OTHER_STATUS_NAMES, []
-    for name in text.split(","):
-        if (status := find_status(name, known)) is None:
-            raise ArgumentTypeError(f"unknown status {quoted(name)}; choose from {', '.join(STATUSES)}")
-        found.append(status)
-    return found
+    try:
+        return [parse_status(name) for name in text.split(",")]
+    except InvalidOption as error:
+        raise ArgumentTypeError(str(error)) from None
 
 
 def parse_value(text: str) -> Any:
@@ -157,7 +152,8 @@ def format_age(age: timedelta | None) -> str | None:
 
 def add_filters(parser: ArgumentParser) -> None:
     add = parser.add_argument_group("filters", "Repeat a filter to match any of its values.").add_argument
-    add("--status", type=parse_statuses, action="extend", metavar="STATUS", help=", ".join(STATUSES))
+    statuses = ", ".join(list_status_names())
+    add("--status", type=parse_statuses, action="extend", metavar="STATUS", help=statuses)
     for name, text in TEXT_FILTERS.items():
         flags = ["--name", "--workflow"] if name == "name" else [f"--{name.replace('_', '-')}"]
         add(*flags, action="append", metavar="TEXT", help=text)
@@ -169,29 +165,30 @@ def add_filters(parser: ArgumentParser) -> None:
         type=_parse_attribute,
         action="append",
         metavar="KEY=VALUE",
-        help="value of an attribute",
+        help="exact value of a top-level attribute; for the admin's rules, use --search attribute:KEY=VALUE",
     )
+    add("--level", choices=["top"], help="leave out children and follow-ups")
     for name, (flag, text) in TIME_FILTERS.items():
         add(flag, dest=name, type=parse_instant, metavar="TIME", help=text)
 
 
 def has_filters(options: dict[str, Any]) -> bool:
-    return any(options[name] for name in ("status", "error", "attribute", *TEXT_FILTERS, *TIME_FILTERS))
+    names = ("status", "error", "attribute", "level", *TEXT_FILTERS, *TIME_FILTERS)
+    return any(options[name] for name in names)
 
 
 def filter_runs(options: dict[str, Any], using: str) -> QuerySet[WorkflowStatus]:
     """Return the runs that match the ids and filters on the command line."""
     given = {name: options[name] for name in ("status", *TEXT_FILTERS, *TIME_FILTERS)}
-    runs = build_queryset(Filters(ids=options.get("ids") or None, **given), using)
     if options["error"]:
-        names = [format_error_type(name) for name in options["error"] if is_storable(name)]
-        runs = runs.filter(In(ErrorCause("error"), names), status=Status.ERROR)
+        given["error"] = [format_error_type(name) for name in options["error"] if is_storable(name)]
+    if options["level"]:
+        given["is_top_level"] = True
     alternatives: dict[str, Q] = {}
     for key, value in options["attribute"] or ():
-        has_value = Q(attributes__contains=Options(attributes={key: value}).attributes)
-        alternatives[key] = alternatives.get(key, Q()) | has_value
-    # The redundant condition lets PostgreSQL use the partial index.
-    return runs.filter(*alternatives.values(), ~Q(attributes={})) if alternatives else runs
+        alternatives[key] = alternatives.get(key, Q()) | has_attributes({key: value})
+    runs = build_queryset(Filters(ids=options.get("ids") or None, **given), using)
+    return runs.filter(*alternatives.values())
 
 
 def reject_misspelt_names(options: dict[str, Any], using: str) -> None:

@@ -15,7 +15,7 @@ from django.db import DataError, IntegrityError, models, transaction
 from django.utils import timezone
 
 from django_durable.core.durations import LONGEST_DURATION
-from django_durable.core.states import FINAL, PARKED, Status, find_status
+from django_durable.core.states import FINAL, PARKED, STATUSES, Status, find_status
 from django_durable.core.validators import check_identifier
 from django_durable.database.statements import aware
 from django_durable.exceptions.messages import closest, first_line, quoted
@@ -126,7 +126,7 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
 
 def _read_status(given: str) -> str:
     """Return the stored value for a status name, such as ERROR for "failed", or raise CommandError."""
-    status = find_status(given) or given
+    status = find_status(given, STATUSES) or given
     if status not in list(Status):
         raise CommandError(f"the run has the unknown status {quoted(given)}; use one of {', '.join(Status)}")
     return status

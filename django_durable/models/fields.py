@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from django.db import models
 
 from django_durable import sql
-from django_durable.core.states import ADMIN_STATUSES, LABELS, find_status
+from django_durable.core.states import LABELS, STATUSES, find_status
 from django_durable.exceptions import InvalidOption
 
 if TYPE_CHECKING:
@@ -64,13 +64,13 @@ class StatusField(TextColumn):
         value = super().get_prep_value(value)
         if value is None or value in LABELS:
             return value
-        status = find_status(value, ADMIN_STATUSES) or value
-        if status not in LABELS and status in ADMIN_STATUSES.values():
+        if (status := find_status(value)) and status not in LABELS:
             raise InvalidOption(
                 f"{value!r} is not a stored status, so a queryset can't filter by it. "
                 "Use control.list_workflows(status=...) or the admin's list of runs"
             )
-        return status
+        # Other names, such as "success", match nothing, so that no existing delete() finds more runs.
+        return find_status(value, STATUSES) or value
 
     def deconstruct(self) -> Any:
         name, _path, args, kwargs = super().deconstruct()

@@ -453,7 +453,7 @@ def test_list_workflows_filters_by_is_fork_and_is_debounced(three_steps):
         {"started_after": "2026-01-01T00:00:00+00:00"},
         {"completed_before": 1_767_225_600},
         {"completed_after": timedelta(1)},
-        {"status": "success"},
+        {"status": "successful"},
         {"status": ["X"]},
         {"limit": -1},
         {"offset": "3"},

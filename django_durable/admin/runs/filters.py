@@ -1,18 +1,14 @@
-"""Turns the URL parameters and the search term of the run list into a query."""
+"""Translates the run list's URL parameters into the filters of `inspection`, and describes them."""
 
 from __future__ import annotations
 
-import contextlib
 import json
-import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple
-from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, Value
-from django.db.models.lookups import Exact
+from django.db.models import Q, QuerySet
 from django.http import HttpRequest
 from django.utils.dateparse import parse_datetime
 from django.utils.timezone import get_current_timezone, is_aware
@@ -21,9 +17,7 @@ from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import may
 from django_durable.admin.display import LABELS, WORDS
-from django_durable.admin.runs.search import has_argument, has_text, list_workflow_names
-from django_durable.core.header_keys import FOLLOWS_HEADER
-from django_durable.core.options import EARLIEST, LATEST, Options
+from django_durable.core.options import EARLIEST, LATEST
 from django_durable.core.states import (
     ACTIVE,
     APPROVAL,
@@ -36,28 +30,23 @@ from django_durable.core.states import (
     Status,
 )
 from django_durable.database import statements
-from django_durable.database.statements import LAST_LETTER
 from django_durable.diagnostics.payloads import Payload
-from django_durable.diagnostics.reasons import format_error_type, format_time
-from django_durable.diagnostics.stats import IsRetryingStep, has_status
-from django_durable.exceptions import InvalidOption
-from django_durable.models import Event, Message, Queue, WorkflowStatus
-from django_durable.models.about import is_about
-from django_durable.models.fields import ErrorCause, ErrorType
-from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
-from django_durable.payloads.errors import RETRIES_EXHAUSTED
+from django_durable.diagnostics.reasons import format_time
+from django_durable.inspection.filters import Filters, build_condition
+from django_durable.inspection.search import (
+    INDEXED,
+    SCANNED,
+    has_attribute,
+    matches_search,
+    parse_search,
+    with_kind,
+)
+from django_durable.models import Event, Message, WorkflowStatus
+from django_durable.models.history import APPROVAL_EVENT
 from django_durable.payloads.redaction import redacted, redacts
-from django_durable.payloads.row_keys import build_row_keys
+from django_durable.payloads.row_keys import RowKey
 
-MAX_QUEUES = 1000  # queues in which a deduplication id is searched
-INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
-# These reveal payloads, so they need the permission to view them.
-IN_PAYLOADS = ("argument", "text", "anywhere")
-SCANNED = ("name", "queue", "error", "contains", *IN_PAYLOADS)
 CHEAP = frozenset({"queue", "name", "version", "level"})  # These filters only compare a column.
-KINDS = (*INDEXED, "attribute", "about", *SCANNED)
-UPPERCASE_UUID = re.compile(r"[0-9A-F][0-9A-F-]{7,35}")
-
 KEYS = {"id", "tool", "arguments"}
 
 STATUS_NAMES: dict[str, Any] = {
@@ -75,6 +64,18 @@ STATUSES_OF_LABELS = {
     APPROVAL: {Status.WAITING},
     IN_FLIGHT: {Status.PENDING, Status.WAITING},
 }
+SEARCH_WORDS = {
+    "exact": gettext_lazy("id '%(term)s'"),
+    "prefix": gettext_lazy("id starts with '%(term)s'"),
+    "key": gettext_lazy("deduplication id '%(term)s'"),
+    "partition": gettext_lazy("partition key '%(term)s'"),
+    "limit": gettext_lazy("limit key '%(term)s'"),
+    "attribute": gettext_lazy("attribute %(term)s"),
+    "argument": gettext_lazy("argument %(term)s"),
+    "anywhere": gettext_lazy("attribute, argument or text '%(term)s'"),
+    "contains": gettext_lazy("id, workflow or topic contains '%(term)s'"),
+    "text": gettext_lazy("id, workflow, topic, arguments, attributes or error contain '%(term)s'"),
+}
 SPANS = {
     "hour": (timedelta(hours=1), gettext_lazy("in the last hour")),
     "day": (timedelta(days=1), gettext_lazy("in the last day")),
@@ -91,161 +92,9 @@ NOT_ENDED = (
     | Q(status=Status.WAITING, claim_seq__isnull=True)
     | Q(status=Status.DELAYED)
 )
-TOP_LEVEL = Q(parent=None) & ~Q(headers__has_key=FOLLOWS_HEADER)
 # The maximum number of ended runs to scan for a rare queue or workflow name. The scan takes 10 ms.
 MAX_SCANNED = 50_000
 MAX_SEARCHED = 5_000  # the same for text, which costs more per row
-
-
-class SearchResult(NamedTuple):
-    """A parsed search term: `words` describes the search to the user, and `runs` is its query condition."""
-
-    words: str
-    runs: Q
-
-
-def with_kind(term: str, using: str, *, payloads: bool = False, attributes: bool = True) -> str:
-    """Return the search term with a prefix that says what to search, such as "queue:mail" for "mail".
-
-    The prefix ensures that the term means the same when the search is repeated. The flags say whether the
-    user may search the `payloads` (arguments and error messages) and `attributes` of runs.
-    """
-    term = term.strip()
-    named, colon, rest = term.partition(":")
-    if colon and named in KINDS:
-        is_allowed = attributes if named == "attribute" else payloads or named not in IN_PAYLOADS
-        return term if is_allowed else f"contains:{rest}"
-    if colon and named == "id":
-        return _first_match(rest, ("exact",), using) or f"prefix:{rest}"
-    if attributes and term.find("=") > 0:
-        found = _first_match(term, ("exact",), using)
-        return found or f"{'anywhere' if payloads else 'attribute'}:{term}"
-    term = term.removeprefix("…")  # Links to other runs show only the end of an id.
-    found = _first_match(term, INDEXED, using) or _guess_filter(term, using)
-    if not found and UPPERCASE_UUID.fullmatch(term):
-        found = _first_match(term.lower(), ("exact", "prefix"), using)
-    if not any(map(str.isalnum, term)):
-        return found or f"exact:{term}"
-    return found or f"{'text' if payloads else 'contains'}:{term}"
-
-
-def _first_match(text: str, kinds: tuple[str, ...], using: str) -> str | None:
-    runs = WorkflowStatus.objects.using(using)
-    terms = (f"{kind}:{text}" for kind in kinds)
-    return next((term for term in terms if runs.filter(parse_search(term, using).runs).exists()), None)
-
-
-def _guess_filter(text: str, using: str) -> str | None:
-    """Guess the prefix for a bare search term, for example turning "mail" into "queue:mail".
-
-    Return None unless the text names a model instance, a workflow, a queue or an exception class.
-    """
-    with contextlib.suppress(InvalidOption):
-        return f"about:{build_row_keys(text)[0]}"
-    if text in list_workflow_names():
-        return f"name:{text}"
-    if Queue.objects.using(using).filter(pk=text).exists():
-        return f"queue:{text}"
-    return _first_match(text, ("error",), using) if text.isidentifier() else None
-
-
-def parse_search(term: str, using: str) -> SearchResult:
-    """Parse a search term into a query condition and a description for the user.
-
-    A prefix says what to search: `id:`, `exact:`, `prefix:`, `key:`, `partition:`, `limit:`, `attribute:`,
-    `about:`, `name:`, `queue:`, `error:`, `argument:`, `contains:` or `text:`. The last two are
-    case-sensitive. `anywhere:` combines `attribute:`, `argument:` and `text:`. This function doesn't check
-    permissions; see `may_search_payloads()`.
-    """
-    kind, text = map(str.strip, with_kind(term, using, payloads=True).split(":", 1))
-    words = {"term": text}
-    key, _equals, value = map(str.strip, text.partition("="))
-    match kind:
-        case "prefix" if text:  # An empty prefix would match every run.
-            return SearchResult(_("id starts with '%(term)s'") % words, _begins(text))
-        case "key":
-            queues = list(Queue.objects.using(using).values_list("name", flat=True)[:MAX_QUEUES])
-            runs = Q(queue__in=queues, deduplication_id=text)
-            return SearchResult(_("deduplication id '%(term)s'") % words, runs)
-        case "partition":
-            return SearchResult(_("partition key '%(term)s'") % words, Q(partition_key=text))
-        case "limit":
-            return SearchResult(_("limit key '%(term)s'") % words, Q(limit_key=text))
-        case "name" | "queue":
-            return SearchResult(FILTERS[kind].words(text, using), Q((kind, text)))
-        case "error":
-            return SearchResult(FILTERS[kind].words(text, using), _has_error(text))
-        case "about":
-            return SearchResult(FILTERS[kind].words(text, using), is_about([text]))
-        case "attribute":
-            return SearchResult(_("attribute %(term)s") % words, _has_attribute(text))
-        case "argument":
-            return SearchResult(_("argument %(term)s") % words, has_argument(key, value))
-        case "anywhere" if text:
-            runs = _has_attribute(text) | has_argument(key, value) | _has_name_or_topic(text) | has_text(text)
-            return SearchResult(_("attribute, argument or text '%(term)s'") % words, runs)
-        case "contains" if text:
-            return SearchResult(
-                _("id, workflow or topic contains '%(term)s'") % words, _has_name_or_topic(text)
-            )
-        case "text" if text:
-            described = _("id, workflow, topic, arguments, attributes or error contain '%(term)s'")
-            return SearchResult(described % words, _has_name_or_topic(text) | has_text(text))
-    return SearchResult(_("id '%(term)s'") % words, Q(pk=text))
-
-
-def _has_name_or_topic(text: str) -> Q:
-    return Q(pk__contains=text) | Q(name__contains=text) | Q(status=Status.WAITING, wait_topic__contains=text)
-
-
-def _has_error(name: str) -> Q:
-    """Build a filter for the runs that failed with the given exception.
-
-    A plain class name, such as "Declined", is compared with the error's root cause. A full path, such as
-    "shop:Declined", must match the type of the stored error itself.
-    """
-    cause = Q(Exact(ErrorCause("error"), Value(format_error_type(name))))
-    if ":" not in name:
-        return cause & Q(status=Status.ERROR)
-    stored = Q(Exact(ErrorType("error"), Value(name)))
-    return stored if name == RETRIES_EXHAUSTED else cause & stored  # Only the cause has an index.
-
-
-def _is_retrying(name: str) -> Q:
-    """Build a filter for the runs that are being retried, where `name` is the failing step or error class."""
-    # A retry record holds each error as a JSON string, in which the quotes are escaped.
-    error = rf'"\{{\\"type\\": ?\\"([^"]*[:.])?{re.escape(name)}\\"'
-    step = re.escape(f'"step": {json.dumps(name)}')
-    in_step = IsRetryingStep("pk", Value(f"{error}|{step}"))
-    return Q(Exact(ErrorCause("error"), Value(name)), status=Status.DELAYED) | Q(in_step)
-
-
-def _begins(term: str) -> Q:
-    """Match an id prefix with a range, because an index in the database's collation cannot serve LIKE."""
-    return Q(pk__gte=term, pk__lt=term + LAST_LETTER, pk__startswith=term)
-
-
-def _has_attribute(term: str) -> Q:
-    """Build a filter for the runs whose `attributes` match a search term of the form `name=value`.
-
-    `order=4711` finds either the number or the string, and `customer.id=7` looks inside a nested dict.
-    """
-    path, _equals, value = map(str.strip, term.partition("="))
-    values = [value]
-    with contextlib.suppress(ValueError, RecursionError):
-        values.append(json.loads(value))
-    wanted = Q(pk__in=[])
-    for each in values:
-        # No run can have a value that `using()` rejects, such as NaN.
-        with contextlib.suppress(InvalidOption):
-            wanted |= Q(attributes__contains=Options(attributes=_nested(path.split("."), each)).attributes)
-    return wanted & ~Q(attributes={})
-
-
-def _nested(keys: list[str], value: Any) -> Any:
-    for key in reversed(keys):
-        value = {key: value}
-    return value
 
 
 class OpenApproval(NamedTuple):
@@ -254,16 +103,6 @@ class OpenApproval(NamedTuple):
     topic: str
     tool: str
     arguments: str
-
-
-def waits_for_approval() -> Q:
-    """Build a filter for the runs that are waiting for someone to approve an agent's tool call."""
-    topic = APPROVAL_TOPIC
-    # Match the prefix with a range, because the index on `wait_topic` cannot serve LIKE.
-    one = Q(wait_topic__gte=topic, wait_topic__lt=topic + LAST_LETTER, wait_topic__startswith=topic)
-    # A run that waits for several things has the topic "any", so look for its approval request instead.
-    asks = Exists(Event.objects.filter(workflow_id=OuterRef("pk"), key=APPROVAL_EVENT).exclude(value="[]"))
-    return Q(status=Status.WAITING) & (one | Q(asks, wait_topic="any"))
 
 
 def calls_to_approve(run: Any, using: str) -> list[OpenApproval]:
@@ -339,7 +178,7 @@ class ChosenRuns:
         `anywhere:`, runs with a matching attribute.
         """
         if self.searches_anywhere:
-            return NOT_ENDED | _has_attribute(self.filters["q"].removeprefix("anywhere:"))
+            return NOT_ENDED | has_attribute(self.filters["q"].removeprefix("anywhere:"))
         return NOT_ENDED
 
     def rows(self, using: str) -> QuerySet[Any]:
@@ -353,17 +192,15 @@ class ChosenRuns:
             rows = rows.none() if condition is None else rows.filter(condition)
         return rows
 
-    def _build_condition(self, name: str, value: str, using: str) -> Any:
+    def _build_condition(self, name: str, value: str, using: str) -> Q | None:
         """Return the query condition for the URL filter `name=value`, or None if nothing can match."""
-        condition = FILTERS[name].condition(value, self.at, using)
-        if name == "since" and condition is not None:
-            return condition | self.at_any_age
-        if name != "q" or self.filters.get("status") != RETRYING:
-            return condition
-        # In the list of retrying runs, a text search also matches the failing step's name or error class.
-        kind, _colon, text = value.partition(":")
-        is_text = kind in ("error", "contains", "text") and text.strip()
-        return condition | _is_retrying(text.strip()) if is_text else condition
+        if name == "q":
+            # from_request() has already restricted the term to what the user may search.
+            return matches_search(value, using, retrying=self.filters.get("status") == RETRYING)
+        if (parsed := FILTERS[name].parse(value, self.at)) is None:
+            return None
+        condition = build_condition(Filters(**{FILTERS[name].argument: parsed}), using)
+        return condition | self.at_any_age if name == "since" else condition
 
     def in_words(self, using: str) -> str:
         """Describe the filters for the confirmation page and the admin history."""
@@ -415,33 +252,34 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
 
 @dataclass(frozen=True, slots=True)
 class Filter:
-    """Defines how one query parameter filters the run list.
+    """Translates one query parameter of the run list into an argument of `Filters`.
 
-    `condition(value, now, database)` returns the query condition for the parameter's value, or None if
-    nothing can match. `words(value, database)` describes the filter to the user.
+    `words(value, database)` describes the filter to the user. `parse(value, now)` returns the argument's
+    value, or None if nothing can match.
     """
 
-    condition: Callable[[str, datetime, str], Any]
+    argument: str
     words: Callable[[str, str], str]
-
-
-def _status(value: str, at: datetime, using: str) -> Q | None:
-    if value == IN_FLIGHT:
-        return Q(claim_seq__isnull=False)
-    if value == APPROVAL:
-        return waits_for_approval()
-    return has_status(value) if value in STATUS_NAMES else None
+    parse: Callable[[str, datetime], Any] = lambda value, at: value
 
 
 def _status_in_words(value: str, using: str) -> str:
     return _("status '%(status)s'") % {"status": STATUS_NAMES.get(value, value)}
 
 
-def _within(column: str, words: Any) -> Filter:
-    """Build a filter that matches if the time in `column` lies in a recent period, chosen from SPANS."""
+def _search_in_words(term: str, using: str) -> str:
+    if not statements.is_storable(term):
+        return term
+    kind, text = parse_search(term, using)
+    return FILTERS[kind].words(text, using) if kind in FILTERS else SEARCH_WORDS[kind] % {"term": text}
+
+
+def _within(argument: str, words: Any) -> Filter:
+    """Build a URL filter for a recent period, chosen from SPANS."""
     return Filter(
-        lambda value, at, using: Q((f"{column}__gt", at - SPANS[value][0])) if value in SPANS else None,
+        argument,
         lambda value, using: f"{words} {SPANS[value][1] if value in SPANS else value}",
+        lambda value, at: statements.aware(at) - SPANS[value][0] if value in SPANS else None,
     )
 
 
@@ -456,12 +294,8 @@ def instant(text: str, *, assume_local: bool = False) -> datetime | None:
     return found if found is not None and is_aware(found) and EARLIEST <= found <= LATEST else None
 
 
-def _bound(lookup: str, words: Any) -> Filter:
-    """Build a URL filter that compares a column with a datetime, using a lookup such as `created_at__gte`."""
-
-    def build_condition(value: str, at: datetime, using: str) -> Q | None:
-        moment = instant(value)
-        return None if moment is None else Q((lookup, moment))
+def _bound(argument: str, words: Any) -> Filter:
+    """Build a URL filter for one end of a time range."""
 
     def describe(value: str, using: str) -> str:
         moment = instant(value)
@@ -469,53 +303,37 @@ def _bound(lookup: str, words: Any) -> Filter:
             return _("invalid time '%(time)s'") % {"time": value}
         return str(words) % {"time": format_time(moment)}
 
-    return Filter(build_condition, describe)
+    return Filter(argument, describe, lambda value, at: instant(value))
 
 
-def _executor(value: str, at: datetime, using: str) -> Q | None:
-    try:
-        return Q(executor=UUID(value))
-    except ValueError:
-        return None
-
-
-def _column(column: str, what: Any) -> Filter:
-    return Filter(
-        lambda value, at, using: Q((column, value)),
-        lambda value, using: _("%(what)s '%(value)s'") % {"what": what, "value": value},
-    )
+def _column(argument: str, what: Any) -> Filter:
+    return Filter(argument, lambda value, using: _("%(what)s '%(value)s'") % {"what": what, "value": value})
 
 
 FILTERS = {
-    "status": Filter(_status, _status_in_words),
-    "created": _within("created_at", gettext_lazy("created")),
-    "created_after": _bound("created_at__gte", gettext_lazy("created since %(time)s")),
-    "created_before": _bound("created_at__lt", gettext_lazy("created before %(time)s")),
-    "ended": _within("completed_at", gettext_lazy("finished")),
-    "ended_after": _bound("completed_at__gte", gettext_lazy("finished since %(time)s")),
-    "ended_before": _bound("completed_at__lt", gettext_lazy("finished before %(time)s")),
+    "status": Filter("status", _status_in_words, lambda value, at: value if value in STATUS_NAMES else None),
+    "created": _within("created_after", gettext_lazy("created")),
+    "created_after": _bound("created_after", gettext_lazy("created since %(time)s")),
+    "created_before": _bound("created_before", gettext_lazy("created before %(time)s")),
+    "ended": _within("completed_after", gettext_lazy("finished")),
+    "ended_after": _bound("completed_after", gettext_lazy("finished since %(time)s")),
+    "ended_before": _bound("completed_before", gettext_lazy("finished before %(time)s")),
     "queue": _column("queue", gettext_lazy("queue")),
     "name": _column("name", gettext_lazy("workflow")),
     "version": _column("app_version", gettext_lazy("version")),
-    "error": Filter(
-        lambda value, at, using: _has_error(value),
-        lambda value, using: _("error '%(error)s'") % {"error": value},
-    ),
-    "schedule": _column("schedule_name", gettext_lazy("schedule")),
+    "error": Filter("error", lambda value, using: _("error '%(error)s'") % {"error": value}),
+    "schedule": _column("schedule", gettext_lazy("schedule")),
     "parent": _column("parent", gettext_lazy("started by")),
     "level": Filter(
-        lambda value, at, using: TOP_LEVEL if value == "top" else None,
-        lambda value, using: _("top-level runs"),
+        "is_top_level", lambda value, using: _("top-level runs"), lambda value, at: value == "top" or None
     ),
     "about": Filter(
-        lambda value, at, using: is_about([value]),
+        "about",
         lambda value, using: _("about '%(row)s'") % {"row": value},
+        lambda value, at: RowKey(value),  # A link has the stored key, whose model may no longer exist.
     ),
-    "executor": Filter(_executor, lambda value, using: _("on worker '%(id)s'") % {"id": value}),
-    "since": _bound("created_at__gte", gettext_lazy("created since %(time)s or unfinished")),
-    "q": Filter(
-        lambda value, at, using: parse_search(value, using).runs,
-        lambda value, using: parse_search(value, using).words if statements.is_storable(value) else value,
-    ),
+    "executor": Filter("executor", lambda value, using: _("on worker '%(id)s'") % {"id": value}),
+    "since": _bound("created_after", gettext_lazy("created since %(time)s or unfinished")),
+    "q": Filter("search", _search_in_words),
 }
 FOUND_BY_INDEX = frozenset({"schedule", "parent", "about", "executor", "since"})

@@ -15,7 +15,7 @@ from django_durable.admin.base import ReadOnlyAdmin, may
 from django_durable.admin.display import Links, render_name, short, with_query
 from django_durable.admin.runs.pagination import BoundedPaginator
 from django_durable.admin.runs.sidebar import RUN_FILTERS
-from django_durable.core.states import ADMIN_STATUSES, RETRYING, SOURCES, find_status
+from django_durable.core.states import RETRYING, SOURCES, find_status
 from django_durable.models import WorkflowStatus
 
 if TYPE_CHECKING:
@@ -86,7 +86,7 @@ class RunListAdmin(ReadOnlyAdmin):
         from django_durable.admin.runs.actions import COMMANDS
 
         given = request.GET.get("status", "")
-        if (status := find_status(given, ADMIN_STATUSES) or given) != given:
+        if (status := find_status(given) or given) != given:
             query = request.GET.copy()
             query["status"] = status
             return HttpResponseRedirect(f"?{query.urlencode()}")

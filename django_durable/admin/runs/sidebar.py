@@ -57,7 +57,7 @@ def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
 
 
 def _list_workflows(request: HttpRequest) -> Iterable[tuple[str, Any]]:
-    from django_durable.admin.runs.search import list_workflow_names
+    from django_durable.inspection.search import list_workflow_names
 
     names = sorted(list_workflow_names(), key=lambda name: (name.startswith(INTERNAL), name))
     return ((name, render_name(name)) for name in names)
