@@ -42,7 +42,7 @@ else:
     Form = forms.ModelForm
 
 EDITED = ["workflow", "arguments", ("cron", "interval"), "zone", "catch_up", "jitter"]
-FOUND = ["state", "when", "coming", "last_run"]
+FOUND = ["state", "when", "coming", "last_fired", "last_run"]
 DECLARED = gettext_lazy("This schedule is declared in the code with @schedule. Change it there.")
 
 
@@ -150,7 +150,7 @@ run_now = _action(gettext_lazy("Run selected schedules now"), gettext_noop("star
 @admin.register(Schedule)
 class ScheduleAdmin(DurableAdmin):
     form = ScheduleForm
-    list_display = ["name", "state", "when", "last_run", "next_run", "workflow", "runs"]
+    list_display = ["name", "state", "when", "last_fired", "last_run", "next_run", "workflow", "runs"]
     search_fields = ["name", "workflow", "cron", "zone"]
     actions = [pause, resume, run_now]
 
@@ -247,7 +247,14 @@ class ScheduleAdmin(DurableAdmin):
             return format_html("{} {}", chip(_("Cannot run"), "bad"), row.problem)
         if not is_in_code(row):
             return chip(_("Not in code"), "bad")
+        if skipped := row.skipped_since:
+            since = format_html(_("since {time}"), time=moment(skipped))
+            return format_html('{}<span class="durable-below">{}</span>', chip(_("Skipping"), "warn"), since)
         return chip(_("Active"), "good") if row.paused_at is None else chip(_("Paused"), "warn")
+
+    @admin.display(description=gettext_lazy("last run"), ordering="last_fired_at")
+    def last_fired(self, row: Schedule) -> SafeString | str:
+        return moment(row.last_fired_at)
 
     @admin.display(description=gettext_lazy("last outcome"))
     def last_run(self, row: Any) -> SafeString | str:

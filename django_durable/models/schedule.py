@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from datetime import datetime
 
 from django.core.exceptions import ValidationError
 from django.db import models
@@ -104,6 +105,22 @@ class Schedule(Settable):
         except InvalidOption as error:
             return str(error)
         return times.in_words()
+
+    @property
+    def skipped_since(self) -> datetime | None:
+        """The first occurrence that was skipped after the last run, or None if there is none.
+
+        Pausing the schedule or changing its times resets this.
+        """
+        if self.next_at is None:
+            return None
+        last = max(self.starts_after, self.last_fired_at or self.starts_after)
+        try:
+            following = self.times.after(aware(last))
+        except InvalidOption:
+            return None
+        # The scheduler has dealt with every occurrence before `next_at`.
+        return following if following < aware(self.next_at) else None
 
     def clean(self) -> None:
         self.cron, self.queue = self.cron or None, self.queue or None  # Forms submit empty strings.

@@ -27,6 +27,7 @@ from django_durable.database.retry import transaction
 from django_durable.database.statements import in_utc
 from django_durable.exceptions import DurableError
 from django_durable.instrumentation import Span, report
+from django_durable.models import WorkflowStatus
 from django_durable.models.queue import DEFAULT_QUEUE
 from django_durable.models.schedule import Schedule, run_options
 from django_durable.payloads import serializer
@@ -41,6 +42,8 @@ ON_TIME = timedelta(seconds=5)  # An occurrence that is later than this counts a
 RETRY_DELAY = 60.0  # seconds until this worker retries a schedule that raised an error
 LOCKED_DELAY = 1.0  # seconds until a retry after a lock timeout, multiplied by the number of pending retries
 NO_SCHEDULES: dict[str, list[str]] = {"declared": [], "opened": [], "put_off": []}
+MISSED = "Schedule %r skipped occurrences that it had missed since %s, because its catch_up is %r."
+DEDUPLICATED = "Schedule %r skipped its run for %s, because an unfinished run has the same deduplication id."
 
 logger = logging.getLogger("django_durable.schedules")
 
@@ -76,6 +79,12 @@ class Fired(NamedTuple):
     due: Sequence[datetime]
     next_at: datetime | None
     problem: str | None = None
+    missed_since: datetime | None = None  # the first occurrence that `catch_up` leaves out
+    deduplicated: Sequence[datetime] = ()  # the times in `due` that got no run
+
+    @property
+    def last_started(self) -> datetime | None:
+        return max(set(self.due).difference(self.deduplicated), default=None)
 
 
 class Scheduler:
@@ -144,10 +153,14 @@ class Scheduler:
             rows = statements.fetch("lock_due_schedules", params, self.using)
             self._locked = [DueSchedule(*map(in_utc, row)) for row in rows]
             fired = [plan_firing(row) for row in self._locked]
-            enqueue_runs(fired, self.using)
+            started = enqueue_runs(fired, self.using)
+            fired = _mark_deduplicated(fired, started, self.using)
             if fired:
                 _save_progress(fired, self.using)
-        _report(fired)
+        for each in fired:
+            _log_skips(each)
+        if started:
+            report(Span("schedules", {"runs": len(started)}))
         return len(fired)
 
 
@@ -163,7 +176,8 @@ def plan_firing(row: DueSchedule) -> Fired:
         if first > row.now:
             return Fired(row, (), first)
         due = _find_due(row, times, first)
-        return Fired(row, due, times.after(due[-1] if row.catch_up == Schedule.CatchUp.ALL else row.now))
+        next_at = times.after(due[-1] if row.catch_up == Schedule.CatchUp.ALL else row.now)
+        return Fired(row, due, next_at, missed_since=None if first in due else first)
     except DurableError as error:
         return Fired(row, (), None, str(error))
 
@@ -209,6 +223,20 @@ def enqueue_runs(fired: Iterable[Fired], using: str, **overrides: Any) -> list[s
         changes = overrides if expires_in is None else {"expires_in": expires_in, **overrides}
         ids += enqueue_scheduled(workflow, options.changed(**changes), runs, serialization, using)
     return ids
+
+
+def _mark_deduplicated(fired: Sequence[Fired], started: Iterable[str], using: str) -> list[Fired]:
+    """Return `fired` with `deduplicated` filled in. `started` has the ids of the runs that were enqueued."""
+    missing = {_build_run(each.row, at).id for each in fired for at in each.due}.difference(started)
+    if not missing:
+        return list(fired)
+    # An occurrence may have had its run already, for example from a backfill.
+    existing = WorkflowStatus.objects.using(using).filter(pk__in=missing).values_list("pk", flat=True)
+    missing -= set(existing)
+    return [
+        each._replace(deduplicated=[at for at in each.due if _build_run(each.row, at).id in missing])
+        for each in fired
+    ]
 
 
 def _extend_expiry(row: DueSchedule, run: ScheduledRun) -> timedelta | None:
@@ -279,17 +307,22 @@ def _save_progress(fired: Sequence[Fired], using: str) -> None:
     params = {
         "names": [each.row.name for each in fired],
         "next": [each.next_at for each in fired],
-        "fired": [max(each.due, default=None) for each in fired],
+        "fired": [each.last_started for each in fired],
         "problems": [each.problem for each in fired],
     }
     statements.change("update_fired_schedules", params, using)
 
 
-def _report(fired: Sequence[Fired]) -> None:
-    for each in fired:
-        if each.problem is not None:
-            extra = {"event": "bad_schedule", "schedule": each.row.name}
-            message = "Schedule %r is invalid and will be skipped until it is edited: %s"
-            logger.error(message, each.row.name, each.problem, extra=extra)
-    if runs := sum(len(each.due) for each in fired):
-        report(Span("schedules", {"runs": runs}))
+def _log_skips(fired: Fired) -> None:
+    """Log why the schedule, or some of its occurrences, started no run."""
+    name = fired.row.name
+    if fired.problem is not None:
+        message = "Schedule %r is invalid and will be skipped until it is edited: %s"
+        logger.error(message, name, fired.problem, extra={"event": "bad_schedule", "schedule": name})
+    extra = {"event": "schedule_skipped", "schedule": name}
+    if fired.missed_since is not None:
+        logger.warning(MISSED, name, fired.missed_since, fired.row.catch_up, extra=extra)
+    if fired.deduplicated:
+        first, *later = fired.deduplicated
+        times = f"{first} and {len(later)} more" if later else str(first)
+        logger.warning(DEDUPLICATED, name, times, extra=extra)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import UTC, date, datetime
 
 import pytest
 from django.contrib.auth.models import Permission, User
@@ -10,6 +10,7 @@ from django.contrib.auth.models import Permission, User
 from django_durable import Status, control, schedules, workflow
 from django_durable.models import Schedule, WorkflowStatus
 from django_durable.payloads import serializer
+from django_durable.schedules.firing import Scheduler
 
 pytestmark = pytest.mark.django_db
 
@@ -134,3 +135,16 @@ def test_a_user_without_the_payload_permission_neither_sees_nor_erases_the_argum
     assert (client.post(f"{LIST}nightly/pause/").status_code == 403) == ("change_schedule" not in rights)
     client.post(f"{LIST}nightly/change/", {name: FORM[name] for name in FORM if name != "arguments"})
     assert "secret" in Schedule.objects.get().input
+
+
+@pytest.mark.parametrize("page", [LIST, f"{LIST}nightly/change/"])
+def test_a_schedule_that_skips_its_occurrences_shows_its_last_run_and_is_flagged(admin_client, page):
+    admin_client.post(f"{LIST}add/", FORM)
+    assert "Skipping" not in admin_client.get(page).text
+    schedules.set("nightly", catch_up="none")
+    last_run = datetime(2020, 3, 10, 12, tzinfo=UTC)
+    Schedule.objects.update(starts_after=last_run, last_fired_at=last_run)
+    Scheduler("default").run_once()
+    text = admin_client.get(page).text
+    assert "Skipping" in text
+    assert "2020-03-10" in text

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from datetime import UTC, datetime
 from io import StringIO
 
 import pytest
@@ -12,6 +13,7 @@ from django.utils import timezone
 from django_durable import schedule, schedules, workflow
 from django_durable.models import Schedule, WorkflowStatus
 from django_durable.schedules.declare import declared
+from django_durable.schedules.firing import Scheduler
 from django_durable.testing import drain
 
 pytestmark = pytest.mark.django_db
@@ -109,3 +111,16 @@ def test_a_misspelt_name_gets_a_suggestion_and_other_bad_input_gets_a_reason():
         command("backfill", "nightly", "--since", "soon")
     with pytest.raises(CommandError, match="INSTALLED_APPS"):
         command("import-beat")
+
+
+@pytest.mark.parametrize("use_tz", [True, False])
+def test_the_list_shows_since_when_a_schedule_has_been_skipping(settings, use_tz):
+    settings.USE_TZ = use_tz
+    assert "skipped" not in command("list")
+    schedules.set("nightly", catch_up="none")
+    Schedule.objects.update(starts_after=datetime(2020, 3, 1, 3, tzinfo=UTC if use_tz else None))
+    Scheduler("default").run_once()
+    assert "since 2020-03-02 02:00" in command("list")
+    (told,) = json.loads(command("list", "--format", "json"))
+    assert told["last_fired_at"] is None
+    assert datetime.fromisoformat(told["skipped_since"]) == datetime(2020, 3, 1, 17, tzinfo=UTC)

@@ -127,3 +127,76 @@ def test_the_expiry_of_a_scheduled_run_starts_after_its_jitter(report):
     assert fire_after(5 * DAY) == 5
     for run in WorkflowStatus.objects.all():
         assert 60 <= (run.expires_at - (run.delay_until or run.created_at)).total_seconds() < 120
+
+
+def fire_again():
+    """Let a worker handle the schedule once more, from its second occurrence on."""
+    row = Schedule.objects.get()
+    Schedule.objects.update(next_at=row.last_fired_at + DAY)
+    Scheduler("default").run_once()
+
+
+def list_skips(caplog):
+    return [each.getMessage() for each in caplog.records if getattr(each, "event", "") == "schedule_skipped"]
+
+
+def today():
+    return datetime.now(UTC).replace(hour=0, minute=0, second=0, microsecond=0)
+
+
+def test_deduplicated_occurrences_are_logged_and_are_not_the_last_run(report, caplog):
+    schedules.set("daily", report.using(deduplication_id="report"), every=DAY, catch_up="all")
+    assert fire_after(3 * DAY) == 1
+    fire_again()
+    row = Schedule.objects.get()
+    assert (row.last_fired_at, row.skipped_since) == (today() - 2 * DAY, today() - DAY)
+    assert row.next_at == today() + DAY
+    assert ["'daily'" in line and "deduplication" in line for line in list_skips(caplog)] == [True, True]
+
+
+def test_a_schedule_stops_skipping_when_the_blocking_run_has_ended(report):
+    schedules.set("daily", report.using(deduplication_id="report"), every=DAY, catch_up="all")
+    fire_after(2 * DAY)
+    drain()
+    fire_again()
+    row = Schedule.objects.get()
+    assert (row.last_fired_at, row.skipped_since) == (today(), None)
+
+
+def test_an_extra_run_that_blocks_a_schedule_is_not_its_last_run(report):
+    schedules.set("daily", report.using(deduplication_id="report"), every=DAY)
+    schedules.run_now("daily")
+    assert fire_after(DAY) == 1
+    row = Schedule.objects.get()
+    assert (row.last_fired_at, row.skipped_since) == (None, today())
+    schedules.pause("daily")
+    assert Schedule.objects.get().skipped_since is None
+
+
+def test_an_occurrence_that_already_has_its_run_is_not_skipped(report, caplog):
+    schedules.set("daily", report, every=DAY)
+    schedules.backfill("daily", today(), datetime.now(UTC))
+    assert fire_after(DAY) == 1
+    row = Schedule.objects.get()
+    assert (row.last_fired_at, row.skipped_since, list_skips(caplog)) == (today(), None, [])
+
+
+@pytest.mark.parametrize(
+    ("catch_up", "is_logged", "is_skipping"),
+    [("all", False, False), ("latest", True, False), ("none", True, True)],
+)
+def test_occurrences_that_are_not_caught_up_are_logged(report, caplog, catch_up, is_logged, is_skipping):
+    schedules.set("daily", report, every=DAY, catch_up=catch_up)
+    fire_after(3 * DAY)
+    first = today() - 2 * DAY
+    assert [str(first) in line for line in list_skips(caplog)] == [True] * is_logged
+    assert Schedule.objects.get().skipped_since == (first if is_skipping else None)
+
+
+def test_the_last_run_of_a_schedule_is_remembered_after_the_run_is_deleted(report):
+    schedules.set("daily", report, every=DAY)
+    fire_after(DAY)
+    drain()
+    control.delete(WorkflowStatus.objects.get().pk)
+    row = Schedule.objects.get()
+    assert (row.last_fired_at, row.skipped_since) == (today(), None)

@@ -110,10 +110,8 @@ class Command(DurableCommand):
         else:
             self.stdout.write("There are no schedules. Add one with @schedule or schedules.set().")
         for row in rows:
-            if row.problem and options["format"] == "text":
-                self.stderr.write(
-                    self.style.WARNING(f"{printable(row.name)} is skipped: {printable(row.problem)}")
-                )
+            if options["format"] == "text" and (warning := _explain_skips(row)):
+                self.stderr.write(self.style.WARNING(printable(warning)))
 
     def _next(self, using: str, options: dict[str, Any]) -> None:
         for moment in schedules.next_times(options["name"], options["count"]):
@@ -157,6 +155,14 @@ class Command(DurableCommand):
         self.stdout.write(f"{taken} of {len(found)} periodic tasks {result}")
 
 
+def _explain_skips(row: Schedule) -> str | None:
+    if row.problem:
+        return f"{row.name} is skipped: {row.problem}"
+    if since := _format_in_its_zone(row, row.skipped_since):
+        return f"{row.name} has skipped every occurrence since {since}; the workers' logs say why"
+    return None
+
+
 def _format_next(row: Schedule) -> str | None:
     if row.paused_at is not None:
         return "paused"
@@ -176,7 +182,9 @@ def _format_in_its_zone(row: Schedule, moment: datetime | None) -> str | None:
 
 
 def _summarize(row: Any) -> dict[str, Any]:
-    moments = {name: getattr(row, name) for name in ("next_at", "last_fired_at", "paused_at")}
+    moments = {
+        name: getattr(row, name) for name in ("next_at", "last_fired_at", "skipped_since", "paused_at")
+    }
     return {
         "name": row.name,
         "workflow": row.workflow,

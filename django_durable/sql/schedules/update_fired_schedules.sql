@@ -1,4 +1,4 @@
--- Save the last occurrence that each schedule fired, and its next occurrence.
+-- Save the last occurrence for which each schedule started a run, and its next occurrence.
 --   indexes    durable_schedule_pkey
 --   locks      the rows, which the caller has locked
 --   returns    nothing

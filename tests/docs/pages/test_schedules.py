@@ -1,6 +1,6 @@
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from unittest.mock import Mock
 from zoneinfo import ZoneInfo
 
@@ -45,3 +45,11 @@ def test_a_backfill_runs_each_occurrence_once_with_its_own_date(page):
     assert schedules.backfill("berlin-sales", page.now - timedelta(days=7), page.now) == 0
     drain()
     assert len({call.args[1] for call in page.reports.send.call_args_list}) >= 7
+
+
+def test_the_report_is_for_the_day_in_berlin(page):
+    schedules.set("midnight", page.sales_report, cron="0 0 * * *", timezone="Europe/Berlin")
+    start = datetime(2020, 3, 8, tzinfo=ZoneInfo("Europe/Berlin"))
+    schedules.backfill("midnight", start, start + timedelta(hours=1))
+    drain()
+    page.reports.send.assert_called_once_with("all", start.date())
