@@ -8,7 +8,7 @@ from __future__ import annotations
 import logging
 import time
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
@@ -134,9 +134,7 @@ class Pruner:
     def _find_referenced(self, ids: list[str]) -> set[str]:
         """Return the runs that can't be deleted, because rows of the project refer to them."""
         referenced: set[str] = set()
-        for key in _list_foreign_keys(self.using) if ids else ():
-            rows = key.model._base_manager.using(self.using).filter(**{f"{key.attname}__in": ids})
-            found = set(rows.order_by().values_list(key.attname, flat=True).distinct())
+        for key, found in find_references(ids, self.using):
             if found and str(key) not in self._reported:
                 self._reported.add(str(key))
                 logger.warning(REFERENCED, key, extra={"event": "referenced_runs", "field": str(key)})
@@ -151,6 +149,13 @@ class Pruner:
         if count < self.batch:  # These rate limits are done, so the next call moves on to others.
             self._bucket = last if buckets == BUCKETS else ""
         return int(count)
+
+
+def find_references(ids: Sequence[str], using: str) -> Iterator[tuple[ForeignKey[Any, Any], set[str]]]:
+    """Yield each of the project's foreign keys to runs, with those of the `ids` that it refers to."""
+    for key in _list_foreign_keys(using) if ids else ():
+        rows = key.model._base_manager.using(using).filter(**{f"{key.attname}__in": ids})
+        yield key, set(rows.order_by().values_list(key.attname, flat=True).distinct())
 
 
 def _list_foreign_keys(using: str) -> list[ForeignKey[Any, Any]]:

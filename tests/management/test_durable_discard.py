@@ -7,8 +7,9 @@ from datetime import timedelta
 from io import StringIO
 
 import pytest
+from django.apps import apps
 from django.core.management import CommandError, call_command
-from django.db import connection
+from django.db import connection, models
 from django.db.models.functions import Now
 
 from django_durable import Status, control, recv, schedule, step, workflow
@@ -74,6 +75,64 @@ def test_durable_discard_cancels_an_unfinished_backfill_run_instead_of_deleting_
     run = buy.enqueue()
     drain()
     WorkflowStatus.objects.update(headers=run.record.headers | {BACKFILL_HEADER: True})
+    discard("--noinput")
+    assert run.status == Status.CANCELLED
+    assert drain() == 0
+
+
+@pytest.fixture
+def create_model():
+    """Create a model with a table, whose field `run` is given."""
+    before = set(apps.all_models["testapp"])
+
+    def create(field):
+        model = type("Export", (models.Model,), {"__module__": "tests.testapp.models", "run": field})
+        with connection.schema_editor() as editor:
+            editor.create_model(model)
+        return model
+
+    yield create
+    for name in set(apps.all_models["testapp"]) - before:
+        del apps.all_models["testapp"][name]
+    apps.clear_cache()
+
+
+@pytest.mark.parametrize(
+    ("kind", "options"),
+    [
+        (models.ForeignKey, {"on_delete": models.SET_NULL, "null": True}),
+        (models.ForeignKey, {"on_delete": models.CASCADE}),
+        (models.ForeignKey, {"on_delete": models.PROTECT}),
+        (models.OneToOneField, {"on_delete": models.CASCADE}),
+        (models.ManyToManyField, {}),
+    ],
+)
+def test_durable_discard_cancels_the_runs_that_rows_refer_to(buy, create_model, kind, options):
+    model = create_model(kind(WorkflowStatus, related_name="+", **options))
+    waiting, quarantined, _other = (buy.enqueue() for _ in range(3))
+    in_turn = [buy.using(limit_key="account", ordered=True).enqueue() for _ in range(2)]
+    drain()
+    WorkflowStatus.objects.filter(pk=quarantined.id).update(status=PARKED, completed_at=Now())
+    kept = {run.id for run in (waiting, quarantined, *in_turn, buy.enqueue(), buy.using(delay=30).enqueue())}
+    for run_id in kept:
+        if kind is models.ManyToManyField:
+            model.objects.create().run.add(run_id)
+        else:
+            model.objects.create(run_id=run_id)
+    assert "8 unfinished runs" in discard("--noinput")  # One is the handler of the quarantined run.
+    connection.check_constraints()
+    shift(3600)
+    assert drain() == 0
+    assert {run.id: run.status for run in control.list_workflows()} == dict.fromkeys(kept, Status.CANCELLED)
+    assert set(model.objects.values_list("run", flat=True)) == kept
+    assert not violations("default")
+
+
+def test_durable_discard_cancels_a_run_that_a_table_without_a_model_refers_to(buy, execute):
+    run = buy.enqueue()
+    execute("CREATE TABLE export (run text REFERENCES durable_workflow_status DEFERRABLE INITIALLY DEFERRED)")
+    execute("INSERT INTO export SELECT id FROM durable_workflow_status")
+    connection.check_constraints()
     discard("--noinput")
     assert run.status == Status.CANCELLED
     assert drain() == 0

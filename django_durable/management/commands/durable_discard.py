@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
-from django.db import connections, transaction
+from django.db import IntegrityError, connections, transaction
 from django.db.models import QuerySet
 from django.db.models.functions import Now
 
@@ -15,6 +15,7 @@ from django_durable.core.states import ACTIVE, PARKED
 from django_durable.database import routing, statements
 from django_durable.diagnostics.reasons import format_time
 from django_durable.exceptions import WorkflowCancelled
+from django_durable.maintenance.retention import find_references
 from django_durable.maintenance.timers import BATCH
 from django_durable.management.base import DurableCommand, add_database_option, add_noinput_option
 from django_durable.management.output import pluralize
@@ -100,16 +101,23 @@ def _pause_schedules(using: str) -> int:
 
 
 def _discard_runs(using: str) -> int:
-    """Delete the unfinished runs, and return how many there were.
-
-    Runs that a migration started (backfills) are cancelled instead, because the RequireBackfill operation
-    would treat a deleted one as finished.
-    """
+    """Delete the unfinished runs, cancel those that have to stay, and return how many there were in all."""
     unfinished = _filter_unfinished(using).select_for_update().values_list("pk", flat=True)
-    backfills = list(unfinished.filter(headers__has_key=BACKFILL_HEADER))
+    total = len(unfinished.all())
+    # The RequireBackfill operation would treat a deleted backfill as finished.
+    deletable = list(unfinished.exclude(headers__has_key=BACKFILL_HEADER))
+    for start in range(0, len(deletable), BATCH):
+        _delete_unreferenced(deletable[start : start + BATCH], using)
     error = describe(WorkflowCancelled("", "discarded"))
-    statements.change("update_discarded", {"ids": backfills, "error": error}, using)
-    ids = list(unfinished)
-    for start in range(0, len(ids), BATCH):
-        statements.change("delete_runs", {"ids": ids[start : start + BATCH]}, using)
-    return len(backfills) + len(ids)
+    statements.change("update_discarded", {"ids": list(unfinished), "error": error}, using)
+    return total
+
+
+def _delete_unreferenced(ids: list[str], using: str) -> None:
+    """Delete those of the runs that no row of the project refers to."""
+    referenced = {run for _, found in find_references(ids, using) for run in found}
+    # A table that has no model here, such as that of a tenant or another service, may refer to one too.
+    # The whole batch stays then.
+    with suppress(IntegrityError), transaction.atomic(using):
+        statements.change("delete_runs", {"ids": sorted(set(ids) - referenced)}, using)
+        connections[using].check_constraints()
