@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import os
 import sys
 from contextlib import suppress
 from datetime import timedelta
@@ -17,7 +18,7 @@ from django.db import DataError, Error, OperationalError, connection, transactio
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from django_durable import control, retrieve
+from django_durable import control, health, retrieve
 from django_durable.core.retry import Backoff
 from django_durable.exceptions import StepProcessDied, StepTimeout
 from django_durable.testing import crash_at, drain, fail_step, shift
@@ -452,6 +453,39 @@ def test_a_task_with_at_most_once_survives_a_crash_before_its_start(task, attemp
     with crash_at(attempt_step) if victim == "worker" else fail_step(attempt_step, DEATH, times=1):
         drain()
     assert calls == ["charge", "ship"]
+
+
+@commits
+@pytest.mark.parametrize("victim", ["worker", "process", "exit"])
+def test_the_error_of_an_at_most_once_task_advises_to_check_what_it_has_done(task, victim):
+    own_process = os.getpid()
+
+    @task(at_most_once=True, time_limit=60 if victim == "process" else None)
+    def charge():
+        if os.getpid() != own_process:
+            os._exit(1)
+        return die() if victim == "worker" else sys.exit()
+
+    result = charge.delay()
+    drain()
+    assert isinstance(result.result, WorkerLostError)
+    assert "already done" in str(result.result)
+    assert "already done" in retrieve(result.id).record.error
+
+
+@pytest.mark.parametrize("lost_step", [None, 1, 3])
+def test_the_deep_health_check_tells_a_retry_from_a_missing_attempt(task, lost_step):
+    @task(bind=True)
+    def fetch(self):
+        if self.request.retries < 2:
+            raise self.retry(countdown=0)
+
+    result = fetch.delay()
+    drain()
+    with connection.cursor() as cursor:
+        cursor.execute("DELETE FROM durable_step_output WHERE step = %s", [lost_step])
+    is_reported = any(result.id in problem for problem in health.problems(deep=True))
+    assert is_reported == (lost_step is not None)
 
 
 def test_a_task_with_at_most_once_can_ask_for_retries(task, monkeypatch):

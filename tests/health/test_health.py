@@ -393,3 +393,12 @@ def test_a_trigger_that_does_not_fire_is_reported(reported, execute, damage, hin
         call_command("durable_health")
     with pytest.raises(ImproperlyConfigured, match=hint):
         require_triggers("default")
+
+
+@pytest.mark.django_db
+def test_a_missing_step_is_found_even_if_it_is_named_like_the_attempt_of_a_celery_task(execute):
+    attempt = step(name="attempt")(lambda: None)
+    run = workflow(name="shop.persist")(lambda: [attempt() for _ in range(3)]).enqueue()
+    drain()
+    execute("DELETE FROM durable_step_output WHERE step = 2")
+    assert broken() == {"hole": [run.id]}

@@ -42,6 +42,7 @@ WITH asleep AS MATERIALIZED (
 ), hole AS (
     -- Only a sync body without keys makes one call after the other. Even then some numbers stay unused: the timer of a
     -- wait without a timeout, the result of a child that could not start, and a wait whose timer is recorded first.
+    -- A Celery task leaves one after each attempt. It is known by its failure handler, which durable_discard removes.
     -- gather() records its results in any order.
     SELECT s.workflow_id AS id
     FROM (
@@ -59,6 +60,10 @@ WITH asleep AS MATERIALIZED (
         AND s.name <> 'durable.result' AND NOT (s.last_name = 'durable.result' AND s.last_failed)
         AND s.step - s.last_step - 1 > (s.name LIKE 'durable.%%.timer')::int + (
             s.last_name IN ('durable.recv', 'durable.get_event') OR (s.last_name = 'durable.enqueue' AND s.last_failed)
+            OR (
+                s.last_name = 'attempt'
+                AND coalesce(w.headers #>> '{on_failure,name}' = 'celery.report_ending', w.status = 'CANCELLED')
+            )
         )::int
 ), lost_message AS (
     SELECT m.workflow_id AS id

@@ -167,6 +167,8 @@ def _conclude(attempt: Attempt, request: dict[str, Any], state: str, value: Any)
     elif attempt.retry is not None:
         ending = describe_retry(value, attempt.retry)
     elif state == LOST:
+        if redelivery.refuses_repeats(attempt.task):
+            value = WorkerLostError(f"{value} {NOT_REPEATED}")
         return redelivery.choose_next_attempt(attempt, value) or _fail(attempt, request, value)
     elif state == states.REJECTED and value.requeue:
         attempt.message.envelope["redelivered"] = True
@@ -199,6 +201,8 @@ def handle_error(error: BaseException, message: Message, idempotency_key: str) -
             has_limit = any(limits.get_time_limits(attempt.task, message.time_limits))
             if ending := redelivery.choose_next_attempt(attempt, loss, by_default=not has_limit):
                 return ending
+            if isinstance(loss, WorkerLostError) and redelivery.is_forbidden(attempt.task):
+                error.add_note(NOT_REPEATED)
         outcomes.note_unreported(attempt)  # The failure is reported to Celery later.
     return None
 
@@ -214,7 +218,9 @@ def translate_loss(error: BaseException) -> Exception | None:
     if isinstance(error, StepTimeout):
         loss = TimeLimitExceeded(getattr(error, "seconds", str(error)))  # 0.4.0 didn't store `seconds`.
     else:
-        loss = WorkerLostError(f"The task's process exited unexpectedly with exit code {error.exit_code}.")
+        message = f"The task's process exited unexpectedly with exit code {error.exit_code}."
+        is_final = NOT_REPEATED in getattr(error, "__notes__", ())
+        loss = WorkerLostError(f"{message} {NOT_REPEATED}" if is_final else message)
     return loss
 
 
