@@ -334,7 +334,9 @@ class WorkflowCancelled(DurableError):
     def __init__(self, workflow_id: str, reason: object = "") -> None:
         self.workflow_id = workflow_id
         self.reason = "" if reason is None else excerpt(str(reason), LONGEST_REASON)
-        super().__init__(f"run {shown(workflow_id)} was cancelled{': ' + self.reason if self.reason else ''}")
+        # Runs that are cancelled together store the same error, which has no id.
+        run = f"run {shown(workflow_id)}" if workflow_id else "the run"
+        super().__init__(f"{run} was cancelled{': ' + self.reason if self.reason else ''}")
 
 
 class ChildCancelled(WorkflowCancelled):

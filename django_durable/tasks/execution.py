@@ -24,7 +24,7 @@ from django_durable.core.retry import LONGEST_INTERVAL, RetryPolicy
 from django_durable.core.run import Completed, Outcome, Run
 from django_durable.database import routing
 from django_durable.database.retry import retry_on_outage
-from django_durable.exceptions import ArgumentMismatch
+from django_durable.exceptions import ArgumentMismatch, WorkflowCancelled
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
@@ -140,6 +140,8 @@ class TaskDeclaration(BaseTaskDeclaration):
     def send_finished(self, row: WorkflowStatus, cause: BaseException | None) -> None:
         result = build_result(row)
         error = cause or (serializer.decode_error(row.error) if row.error else None)
+        if isinstance(error, WorkflowCancelled) and not error.workflow_id:
+            error = WorkflowCancelled(row.id, error.reason)
         with restored(row.headers, row.id):
             if error is None:
                 _send(task_finished, result)

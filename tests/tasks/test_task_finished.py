@@ -7,6 +7,7 @@ import sys
 import threading
 
 import pytest
+from django.test import TestCase
 
 from django_durable import control, enqueue_by_name
 from django_durable.exceptions import WorkflowCancelled
@@ -130,3 +131,17 @@ def test_a_worker_sends_each_signal_once_and_not_on_the_thread_that_writes_resul
         contract.task_finished.disconnect(note_thread)
     assert sorted(heard, key=str) == [CANCELLED, SUCCESS, SUCCESS]
     assert not [name for name in threads if "poller" in name]
+
+
+@pytest.mark.parametrize("ending", ["cancel", "expire"])
+def test_the_log_of_a_cancelled_task_names_its_run(jobs, caplog, ending):
+    results = [jobs.end.using(expires_in=60).enqueue("return") for _ in range(2)]
+    if ending == "cancel":
+        with TestCase.captureOnCommitCallbacks(execute=True):
+            control.cancel([result.id for result in results])
+    shift(3600)
+    drain()
+    for result in results:
+        assert f"run '{result.id}' was cancelled" in caplog.text
+        result.refresh()
+        assert "''" not in result.errors[0].traceback
