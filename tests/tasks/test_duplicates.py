@@ -33,6 +33,15 @@ def test_on_duplicate_follow_returns_the_waiting_task_with_the_newest_arguments(
     claim_only(second)
 
 
+@pytest.mark.parametrize(("policy", "runs"), [("return_existing", 1), ("follow", 3)])
+def test_a_unique_task_can_enqueue_itself_only_with_on_duplicate_follow(jobs, policy, runs):
+    jobs.poll.using(on_duplicate=policy).enqueue(policy)
+    for _ in range(2):
+        drain()
+        shift(61)
+    assert WorkflowStatus.objects.exclude(status="ERROR").count() == runs
+
+
 def test_on_duplicate_follow_treats_positional_and_keyword_arguments_as_equal(jobs):
     bill = jobs.bill.using(unique=True, on_duplicate="follow")
     claim_only(bill.enqueue(7))

@@ -7,6 +7,7 @@ from datetime import timedelta
 from typing import Any
 
 from django.contrib.auth.models import Group
+from django.utils import timezone
 
 from django_durable import sleep, step
 from django_durable.tasks import task
@@ -69,6 +70,12 @@ def bill(account_id: int, region: str = "eu") -> None:
 @task(unique="{account_id}", schedulable=True)
 def remind(account_id: int) -> None:
     calls.append(account_id)
+
+
+@task(unique=True)
+def poll(on_duplicate: Any) -> None:
+    later = timezone.now() + timedelta(minutes=1)
+    poll.using(run_after=later, on_duplicate=on_duplicate).enqueue(on_duplicate)
 
 
 @task(unique=True)
