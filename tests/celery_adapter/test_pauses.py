@@ -70,3 +70,11 @@ def test_durable_discard_calls_neither_the_callback_nor_the_errback_of_a_half_fi
     shift(3600)
     assert drain() == 0
     assert calls == []
+
+
+def test_a_hold_on_a_mistyped_task_warns_but_takes_effect(capsys):
+    call_command("durable_limits", "hold", "celery:flaky", "1h")
+    assert capsys.readouterr().err == ""
+    call_command("durable_limits", "hold", "celery:flakey", "1h")
+    assert "lift celery:flakey" in capsys.readouterr().err
+    assert "celery:flakey" in read_holds("default")

@@ -13,11 +13,13 @@ from django.core.management.base import CommandError, CommandParser
 
 from django_durable.core.durations import in_words, read
 from django_durable.diagnostics.reasons import format_time
-from django_durable.exceptions.messages import quoted
+from django_durable.exceptions import InvalidIdentifier, UnknownWorkflow
+from django_durable.exceptions.messages import did_you_mean, quoted
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.output import pluralize, printable, table
 from django_durable.models import Limit
 from django_durable.models.limit import LimitHold, LimitInUse, count_waiting_steps, read_holds, read_limits
+from django_durable.models.pause import check_names, read_pauses
 from django_durable.registry import workflows
 
 NONE = "none"  # the value that removes a limit
@@ -26,6 +28,10 @@ GIVEN = {"running": "concurrency", "starts": "rate_limit", "per": "rate_period"}
 NOT_A_PAUSE = (
     "{0} is also the name of a workflow or task, but this holds only the runs and steps with that limit key. "
     "To stop all of its runs, use `manage.py durable_workflows pause {0}`."
+)
+UNKNOWN_TASK = (
+    "No task named {name} is registered in this process or has an unfinished run, so this hold may stop "
+    "nothing{hint} To end it, run `manage.py durable_limits lift {key}`."
 )
 
 
@@ -140,6 +146,18 @@ class Command(DurableCommand):
         self.stdout.write(_describe_hold(hold.key, hold.until))
         if workflows.knows(hold.key):
             self.stderr.write(NOT_A_PAUSE.format(shlex.quote(hold.key)), self.style.WARNING)
+        for pause in read_pauses(using):
+            if pause.limit_key == hold.key:
+                self._warn_if_unknown(pause.name, hold.key)
+
+    def _warn_if_unknown(self, task: str, key: str) -> None:
+        """Warn of a mistyped task. It isn't an error, because another project's workers may have the task."""
+        try:
+            check_names([task])
+        except (InvalidIdentifier, UnknownWorkflow):
+            hint = did_you_mean(workflows.meant_by(task)) or "."
+            warning = UNKNOWN_TASK.format(name=quoted(task), hint=hint, key=shlex.quote(key))
+            self.stderr.write(warning, self.style.WARNING)
 
     def _lift(self, using: str, options: dict[str, Any]) -> None:
         was_held = Limit.objects.using(using).lift(options["key"])
