@@ -130,9 +130,9 @@ def counts(filters: Filters | None = None, *, by: str | Iterable[str] = ("status
 
 
 def queues() -> list[QueueAtWork]:
-    """Return each queue's numbers of queued and running runs, and how long its oldest run has waited.
+    """Return each queue's backlog, its number of running runs, and how long its oldest run has waited.
 
-    Counting stops at 100,000.
+    The backlog consists of the queued runs and the waiting runs that are due. Counting stops at 100,000.
     """
     return _read("queues()", queues_at_work)
 
@@ -150,14 +150,14 @@ def events(run: AnyRun) -> dict[str, Any]:
 def why_waiting(workflow_id: AnyRun) -> tuple[Reason, ...]:
     """Return the reasons why a run is not executing, or an empty tuple if it is running or has ended.
 
-    Reasons that require action come first. Use `str()` to get a reason's description. Raise WorkflowNotFound
-    if the run does not exist.
+    Reasons that require action come first. Use `str()` to get a reason's description. A running run has
+    reasons too if it is paused or in trouble. Raise WorkflowNotFound if the run does not exist.
     """
     return _read_run("why_waiting()", waiting.why_waiting, workflow_id)
 
 
 def why_queue_waits(queue: str) -> tuple[Reason, ...]:
-    """Return the reasons why a queue's first run has not started, or an empty tuple if none is queued."""
+    """Return the reasons why a queue's next run has not started, or an empty tuple without a backlog."""
     name = check_identifier("queue name", queue)
     using = Queue.objects.for_queue(name).db
     return _read("why_queue_waits()", partial(waiting.why_queue_waits, name), using)

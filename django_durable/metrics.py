@@ -19,10 +19,11 @@ from prometheus_client.registry import Collector
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
 from django_durable.database import routing
 from django_durable.database.statements import aware
-from django_durable.diagnostics.stats import MAX_COUNTED, queues_at_work
+from django_durable.diagnostics.stats import MAX_COUNTED, count_unfinished, queues_at_work
 from django_durable.instrumentation import Span, subscribe
 from django_durable.models import Executor, Limit, WorkflowStatus
 from django_durable.models.limit import count_pattern_usage
+from django_durable.models.pause import read_pauses
 from django_durable.models.schedule import Schedule
 
 MAX_LIMITS = 1000  # A limit key per customer would otherwise create too many time series.
@@ -76,9 +77,9 @@ class Fleet(Collector):
         return found
 
     def _collect_database(self, using: str) -> Iterator[Metric]:
-        waiting = _gauge("queue_waiting_runs", f"Queued runs, counted up to {MAX_COUNTED}.")
+        waiting = _gauge("queue_waiting_runs", f"Runs that are queued or due, counted up to {MAX_COUNTED}.")
         running = _gauge("queue_running_runs", f"Running runs, counted up to {MAX_COUNTED}.")
-        oldest = _gauge("queue_oldest_seconds", "How long the oldest queued run has waited.")
+        oldest = _gauge("queue_oldest_seconds", "How long the oldest queued or due run has waited.")
         paused = _gauge("queue_paused", "1 while the queue is paused.")
         limit = _gauge("queue_limit_runs", "The queue's concurrency limit, if it has one.")
         for queue in queues_at_work(using):
@@ -89,6 +90,7 @@ class Fleet(Collector):
             oldest.add_metric([queue.name], queue.waited.total_seconds() if queue.waited else 0)
             paused.add_metric([queue.name], queue.is_paused)
         yield from (waiting, running, limit, oldest, paused)
+        yield from _collect_pauses(using)
         yield from _collect_limits(using)
         alive = Executor.objects.using(using).alive().filter(is_worker=True).count()
         yield GaugeMetricFamily("durable_workers", "Worker processes that are alive.", alive)
@@ -101,6 +103,18 @@ class Fleet(Collector):
             if instant is not None:
                 fired.add_metric([name], aware(instant).timestamp())
         yield fired
+
+
+def _collect_pauses(using: str) -> Iterator[Metric]:
+    paused = _gauge("workflow_paused", "1 while the workflow or task is paused.", "workflow")
+    runs = _gauge(
+        "workflow_paused_runs", f"Unfinished runs of a paused name, counted up to {MAX_COUNTED}.", "workflow"
+    )
+    for name in sorted({pause.name for pause in read_pauses(using)}):  # A task can be paused and on hold.
+        unfinished, _running = count_unfinished(name, using)
+        paused.add_metric([name], 1)
+        runs.add_metric([name], unfinished)
+    yield from (paused, runs)
 
 
 def _collect_limits(using: str) -> Iterator[Metric]:

@@ -129,3 +129,20 @@ def test_every_run_outcome_has_a_metric_label_listed_in_the_monitoring_docs():
     page = (ROOT / "docs/monitoring.md").read_text()
     assert set(get_args(Outcome)) <= metrics.OUTCOME_LABELS.keys()
     assert [label for label in metrics.OUTCOME_LABELS.values() if f"`{label}`" not in page] == []
+
+
+def test_a_paused_name_has_metrics_until_it_is_resumed(registry, charge):
+    def read():
+        names = ("durable_workflow_paused", "durable_workflow_paused_runs")
+        return [registry.get_sample_value(name, {"workflow": charge.name}) for name in names]
+
+    registry.register(metrics.Fleet())
+    charge.enqueue(True)
+    drain()
+    control.pause_workflows(charge.name)
+    assert read() == [1, 0]
+    charge.enqueue(True)
+    charge.using(delay=60).enqueue(True)
+    assert read() == [1, 2]
+    control.unpause_workflows(charge.name)
+    assert read() == [None, None]

@@ -29,7 +29,7 @@ from django_durable.core.durations import in_words, looks_like_duration, read
 from django_durable.core.states import FINAL, PARKED, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
-from django_durable.diagnostics.reasons import Cause, Reason, format_time, has_timed_out
+from django_durable.diagnostics.reasons import PAUSES, Cause, Reason, format_time, has_timed_out
 from django_durable.diagnostics.stats import Tally
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
@@ -406,7 +406,7 @@ class ReasonsOnPage:
         return ShownReason(
             text=" ".join([reason.text, *since]),
             ending=reason.ending,
-            needs_you=reason.needs_you,
+            needs_you=reason.needs_you and reason.cause not in PAUSES,
             links=tuple(self._links(reason)),
             unpause=self.links.resume(reason.cause, reason.queue, reason.workflow) if self.may_pause else "",
             workflow=reason.workflow,

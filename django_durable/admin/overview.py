@@ -32,7 +32,7 @@ from django_durable.admin.display import (
 from django_durable.admin.runs.actions import COMMANDS
 from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab, format_message
 from django_durable.admin.runs.filters import SPANS, STATUS_NAMES, ChosenRuns
-from django_durable.core.states import IN_FLIGHT, Status
+from django_durable.core.states import BACKLOG, IN_FLIGHT, Status
 from django_durable.database import routing, statements
 from django_durable.diagnostics.reasons import Cause, Reason, format_error_type
 from django_durable.diagnostics.stats import (
@@ -144,6 +144,7 @@ def overview(request: HttpRequest) -> dict[str, Any]:
     wanted = request.GET.get("failures", "")
     span = wanted if wanted in SPANS else "hour"
     failures, hidden_groups = page.list_failures(span, with_messages=may(request, "view_payload"))
+    problems = page.list_problems(request)
     shown = {
         "search_url": links.runs(),
         "tabs": page.list_statuses(),
@@ -154,7 +155,11 @@ def overview(request: HttpRequest) -> dict[str, Any]:
         "hidden_groups": hidden_groups,
         "most_grouped": Tally(MAX_GROUPED) if any(row.count.tally.is_partial for row in failures) else None,
         "failures_url": links.runs(status=Status.ERROR, ended=span),
-        "problems": page.list_problems(request),
+        "problems": problems,
+        "sections": [
+            ("needs-you", _("Needs attention"), [row for row in problems if not row.problem.is_pause]),
+            ("paused", _("Paused"), [row for row in problems if row.problem.is_pause]),
+        ],
         "may_pause": may(request, "pause_queue"),
         "pauses_url": links.to("queue", page="pauses"),
     }
@@ -331,7 +336,7 @@ class Overview:
             name=name,
             url=self.links.to("queue", name),
             paused=queue.is_paused,
-            waiting=self._link(queue.waiting, status=Status.ENQUEUED, queue=name),
+            waiting=self._link(queue.waiting, status=BACKLOG, queue=name),
             oldest=format_age(queue.waited),
             oldest_url=self.links.run(queue.oldest) if queue.oldest else "",
             running=self._link(queue.running, status=Status.PENDING, queue=name),

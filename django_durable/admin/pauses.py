@@ -21,6 +21,8 @@ from django_durable.models import WorkflowStatus
 from django_durable.models.pause import read_pauses
 from django_durable.registry import task_paths, workflows
 
+BUILT_IN = ("celery.", "django_durable.")  # the prefixes of the names that the project didn't declare
+
 
 def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
     """List the paused workflows and tasks, or pause or resume one on POST.
@@ -40,7 +42,7 @@ def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
             with routing.DatabaseScope(routing.current(), pinned=False):
                 text = _resume(name) if is_resume else _pause(name)
         except (InvalidIdentifier, UnknownWorkflow):
-            messages.error(request, _("There is no workflow or task named '%(name)s'.") % {"name": name})
+            messages.error(request, _describe_unknown(name))
         else:
             log_once(request, WorkflowStatus, name, text)
             messages.success(request, text)
@@ -51,12 +53,25 @@ def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
         "title": _("Pause a workflow or task"),
         "url": url,
         "name": name,
-        "names": sorted({each.name for each in workflows} | task_paths),
+        "names": _list_names(),
         "reasons": ReasonsOnPage(links, may_pause=True).shown(reasons),
         "durable_alias": routing.pinned(),
     }
     request.current_app = site.name
     return TemplateResponse(request, "admin/durable/pauses.html", context)
+
+
+def _list_names() -> list[str]:
+    """Return the names of all workflows and tasks, the project's own first."""
+    names = {each.name for each in workflows} | task_paths
+    return sorted(names, key=lambda name: (name.startswith(BUILT_IN), name))
+
+
+def _describe_unknown(name: str) -> str:
+    text = _("There is no workflow or task named '%(name)s'.") % {"name": name}
+    if meant := workflows.meant_by(name):
+        text += " " + _("Did you mean '%(name)s'?") % {"name": meant}
+    return text
 
 
 def _pause(name: str) -> str:

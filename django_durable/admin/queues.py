@@ -28,10 +28,10 @@ from django_durable.admin.display import (
     chip,
     format_age,
 )
-from django_durable.core.states import Status
+from django_durable.core.states import BACKLOG, Status
 from django_durable.database import routing
 from django_durable.diagnostics.reasons import AbleWorkers, format_rate
-from django_durable.diagnostics.stats import QueueAtWork, Tally, queues_at_work
+from django_durable.diagnostics.stats import Tally, queues_at_work
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.planner.limits import COUNTS, PERIODS
 
@@ -163,7 +163,7 @@ class QueueAdmin(DurableAdmin):
             context["durable"] = {
                 "state": self.state(queue),
                 "numbers": [
-                    (_("Queued"), self.queued(queue)),
+                    (_("Backlog"), self.queued(queue)),
                     (_("Running"), self.running(queue)),
                     (_("Workers"), self.workers(queue)),
                 ],
@@ -185,15 +185,13 @@ class QueueAdmin(DurableAdmin):
         obj.save(using=self.using, update_fields=[*form.changed_data, "updated_at"] if change else None)
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        """Set `load` (its counts of queued and running runs) and `worker_count` on each queue."""
-        loads = queues_at_work(self.using, MAX_COUNTED + 1, names=[queue.name for queue in rows])
+        """Set `load` (its backlog and running runs) and `worker_count` on each queue."""
+        loads = queues_at_work(
+            self.using, MAX_COUNTED + 1, queues=len(rows), names=[queue.name for queue in rows]
+        )
         by_name, workers = {load.name: load for load in loads}, AbleWorkers(self.using)
         for queue in rows:
-            deleted = QueueAtWork(queue.name, None, False, 0, 0, 0, None, None, None)
-            queue.load, queue.worker_count = (
-                by_name.get(queue.name, deleted),
-                len(workers.serving(queue.name)),
-            )
+            queue.load, queue.worker_count = by_name[queue.name], len(workers.serving(queue.name))
 
     @admin.display(description=gettext_lazy("state"))
     def state(self, queue: Any) -> SafeString:
@@ -203,11 +201,11 @@ class QueueAdmin(DurableAdmin):
             return chip(_("No worker"), "bad" if queue.load.waiting else "quiet")
         return chip(_("Active"), "good")
 
-    @admin.display(description=gettext_lazy("queued"))
+    @admin.display(description=gettext_lazy("Backlog"))
     def queued(self, queue: Any) -> SafeString:
         waited = queue.load.waited
         oldest = "" if waited is None else _("oldest %(time)s") % {"time": format_age(waited)}
-        return self._render_count(queue, queue.load.waiting, Status.ENQUEUED, oldest)
+        return self._render_count(queue, queue.load.waiting, BACKLOG, oldest)
 
     @admin.display(description=gettext_lazy("running"))
     def running(self, queue: Any) -> SafeString:
@@ -215,7 +213,7 @@ class QueueAdmin(DurableAdmin):
         use = "" if queue.concurrency is None else _("%(held)s/%(limit)s concurrency") % words
         return self._render_count(queue, queue.load.running, Status.PENDING, use)
 
-    def _render_count(self, queue: Queue, count: int, status: Status, below: str) -> SafeString:
+    def _render_count(self, queue: Queue, count: int, status: str, below: str) -> SafeString:
         address = Links(self.admin_site.name).runs(status=status, queue=queue.name)
         link = LinkedCount(Tally.capped(count, MAX_COUNTED), address).link
         return format_html('{} <span class="durable-below">{}</span>', link, below)

@@ -42,6 +42,8 @@ WITHOUT_CODE = "no_code"
 UNDO_FAILED = "undo_failed"
 APPROVAL = "approval"
 IN_FLIGHT = "in_flight"
+BACKLOG = "backlog"  # queued, or suspended and due
+UNFINISHED = "unfinished"
 
 # The usual names of the statuses and labels, which the commands print.
 STATUSES: dict[str, str] = {label.lower(): status for status, label in LABELS.items()} | {
@@ -55,6 +57,8 @@ ALL_STATUSES: dict[str, str] = {
     "missing-code": WITHOUT_CODE,
     "waiting-for-approval": APPROVAL,
     "counts-toward-limits": IN_FLIGHT,
+    "backlog": BACKLOG,
+    "unfinished": UNFINISHED,
     "unsuccessful-undos": UNDO_FAILED,
     "canceled": Status.CANCELLED,
     "parked": Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED,

@@ -94,6 +94,8 @@ class Reason:
 
         It is empty if the run waits for a message or for other runs, with no timeout.
         """
+        if self.cause in PAUSES:
+            return _("Runs wait until the pause is ended.")
         if self.todo:
             return _("Needs attention: %(todo)s") % {"todo": self.todo}
         time = {"time": "" if self.until is None else format_time(self.until)}
@@ -116,6 +118,8 @@ class Reason:
         return " ".join(filter(None, [self.text, since, self.ending]))
 
 
+# Somebody chose these waits, so they are not shown as faults, although only a person can end them.
+PAUSES = frozenset({Cause.PAUSED, Cause.WORKFLOW_PAUSED})
 # These waits depend on a message or on other runs, so nothing guarantees that they end.
 BY_OTHERS = frozenset(
     {Cause.MESSAGE, Cause.EVENT, Cause.RUN, Cause.TURN, Cause.LIMIT_FULL, Cause.WORKERS_FULL, Cause.IN_LINE}

@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import NamedTuple
 
 from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, Subquery, TextField, Value
 from django.db.models.fields.json import KT
-from django.db.models.functions import Coalesce
+from django.db.models.functions import Coalesce, Now
 
 from django_durable import sql
 from django_durable.core.states import (
+    ACTIVE,
     APPROVAL,
+    BACKLOG,
     FINAL,
     IN_FLIGHT,
     RETRYING,
     TIMED_OUT,
     UNDO_FAILED,
+    UNFINISHED,
     WITHOUT_CODE,
     Status,
 )
@@ -26,6 +28,7 @@ from django_durable.database import statements
 from django_durable.diagnostics.reasons import AbleWorkers, Reason
 from django_durable.models import Event, WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
+from django_durable.models.pause import list_names, list_paused_names, read_pauses
 from django_durable.models.workflow import UNDO_WORKFLOW
 
 MAX_QUEUES = 1000
@@ -62,6 +65,10 @@ def has_status(status: str) -> Q:
     if status == RETRYING:
         begun = has_status(Status.PENDING) | has_status(Status.WAITING) & Q(wake_at__isnull=False)
         return Q(status=Status.DELAYED, attempt__gt=0) | begun & Q(IsRetryingStep("pk"))
+    if status == BACKLOG:
+        return has_status(Status.ENQUEUED) | has_status(Status.WAITING) & Q(wake_at__lte=Now())
+    if status == UNFINISHED:
+        return Q(*map(has_status, sorted(ACTIVE)), _connector=Q.OR)
     if status == TIMED_OUT:
         return Q(status=Status.CANCELLED, deadline__lte=F("completed_at"))
     if status == WITHOUT_CODE:
@@ -115,13 +122,20 @@ def count_approvals_and_lost_workers(using: str, most: int) -> tuple[int, int]:
     return runs, workers
 
 
+def count_unfinished(name: str, using: str, most: int = MAX_COUNTED) -> tuple[int, int]:
+    """Count a workflow's unfinished runs (up to `most`), and how many of those are running."""
+    params = {"names": list(list_names(name)), "most": most}
+    ((unfinished, running),) = statements.fetch("select_unfinished_by_name", params, using)
+    return unfinished, running
+
+
 class QueueAtWork(NamedTuple):
-    """A snapshot of a queue's load: how many runs are queued and running, and the longest wait."""
+    """A snapshot of a queue's load: its backlog, how many runs are running, and the longest wait."""
 
     name: str
     concurrency: int | None
     is_paused: bool
-    waiting: int  # queued runs
+    waiting: int  # the backlog: queued runs, and suspended runs that are due
     running: int
     in_flight: int
     first: str | None  # id of the next run; runs of paused workflows come last
@@ -132,13 +146,19 @@ class QueueAtWork(NamedTuple):
 def queues_at_work(
     using: str, most: int = MAX_COUNTED, *, queues: int = MAX_QUEUES, names: list[str] | None = None
 ) -> list[QueueAtWork]:
-    """Return a snapshot of each queue's load, counting its queued and running runs up to `most`."""
-    from django_durable.models.pause import list_paused_names, read_pauses
+    """Return a snapshot of each queue's load, counting its backlog and its running runs up to `most`."""
+    return list(read_queues(using, most, queues=queues, names=names))
 
+
+def read_queues(
+    using: str, most: int, *, queues: int = MAX_QUEUES, names: list[str] | None = None
+) -> dict[QueueAtWork, str | None]:
+    """Map a snapshot of each queue to the id of its first queued run, which due runs may precede."""
     paused = list_paused_names(read_pauses(using)) or None
     # `queues` is the maximum number of queues to return.
     params = {"queues": queues, "most": most, "names": names, "paused": paused}
-    return [QueueAtWork(*row) for row in statements.fetch("select_queues_at_work", params, using)]
+    rows = statements.fetch("select_queues_at_work", params, using)
+    return {QueueAtWork(*load): first_queued for *load, first_queued in rows}
 
 
 class FailureGroup(NamedTuple):
@@ -180,15 +200,3 @@ def select_last_outcome(column: str) -> Subquery:
     """Build a subquery that annotates each schedule with `column` from its newest finished run."""
     finished = WorkflowStatus.objects.filter(schedule_name=OuterRef("pk"), completed_at__isnull=False)
     return Subquery(finished.order_by("-created_at", "-id").values(column)[:1])
-
-
-def explain_queues(queues: Sequence[QueueAtWork], workers: AbleWorkers) -> dict[str, tuple[Reason, ...]]:
-    """Return {queue name: reasons why its next run hasn't started}.
-
-    Only the first MAX_EXPLAINED queues that have queued runs are included.
-    """
-    from django_durable.diagnostics.waiting import reasons_in_brief
-
-    firsts = [(queue.name, queue.first) for queue in queues if queue.first][:MAX_EXPLAINED]
-    reasons = reasons_in_brief([first for _name, first in firsts], workers.using, workers)
-    return {name: reasons.get(first, ()) for name, first in firsts}

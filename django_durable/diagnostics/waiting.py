@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db.models import Exists, OuterRef, QuerySet
@@ -27,6 +27,7 @@ from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp, aware, text_array
 from django_durable.diagnostics.limits import FullLimits, explain_hold, explain_waiting_steps
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type, format_time
+from django_durable.diagnostics.stats import queues_at_work
 from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
 from django_durable.exceptions.messages import closest
 from django_durable.models import Queue, StepOutput, WorkflowStatus
@@ -49,13 +50,13 @@ MAX_SPACES = 20
 
 IDLE_WORKER = WorkerIdentity(UUID(int=0))  # an imaginary idle worker that may start any version
 SLOTS = 100
-MAX_AHEAD = 10_000  # the maximum number of runs to count ahead of a queued run
+MAX_AHEAD = 10_000  # the maximum number of runs to count ahead of a run
 MAX_LEFT = 10_000  # the maximum number of rows that `count_stranded_runs` reads
 DEEPEST = 5  # how far to follow a chain of runs that wait for other runs
 EXPLAINING_FIELDS = (
     *("name", "status", "queue", "partition_key", "limit_key", "app_version", "executor", "error"),
     "last_executor",
-    *("seq", "rank", "line", "attempt", "max_attempts"),
+    *("seq", "rank", "line", "claim_seq", "attempt", "max_attempts"),
     *("delay_until", "expires_at", "wake_at", "wait_topic", "wait_topics"),
 )
 
@@ -90,6 +91,16 @@ def explain_pause(pause: WorkflowPause) -> Reason:
         return explain_hold(pause.limit_key, pause.until.timestamp())
     text = _("Workflow '%(name)s' is paused.") % {"name": pause.name}
     return Reason(cause=Cause.WORKFLOW_PAUSED, text=text, todo=_("resume the workflow."), workflow=pause.name)
+
+
+def describe_still_running(count: int) -> str:
+    """Say how many runs of a paused workflow have not stopped yet."""
+    text = ngettext(
+        "%(count)s run is still executing, but won't begin another step.",
+        "%(count)s runs are still executing, but won't begin another step.",
+        count,
+    )
+    return text % {"count": f"{count:,}"}
 
 
 def why_delayed(run: Any) -> Reason:
@@ -149,10 +160,7 @@ def _explain_retry(
 
 
 def why_suspended(run: Any, using: str) -> Reason:
-    """Explain what a suspended run waits for."""
-    if run.wake_at is not None and run.wake_at <= run.clock:
-        text = _("Ready to continue when a worker has a free slot.")
-        return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
+    """Explain what a suspended run that is not due waits for."""
     if not run.wait_topic:
         text = (
             _("Sleeping until %(time)s.") % {"time": format_time(run.wake_at)}
@@ -248,7 +256,7 @@ def _explain_runs(kind: str, rest: str, run: Any, using: str) -> Reason:
 def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
     """Return the reasons why a run is waiting, starting with those that need a person to act.
 
-    The result is empty if the run is executing normally or has ended.
+    The result is empty if the run has ended, or is executing normally and is not paused.
     """
     run = _readable(WorkflowStatus.objects.using(using).filter(pk=workflow_id)).first()
     if run is None:
@@ -257,18 +265,10 @@ def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
 
 
 def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
-    """Return why a queue's first queued run is waiting, or an empty tuple if no run is queued."""
-    line = WorkflowStatus.objects.using(using).filter(queue=queue, line__isnull=False)
-    line = _readable(line.order_by("rank", "line"))
-    first = line.first()
-    if first is None:
-        return ()
-    why = WhyWaiting([first], using)
-    paused = list_paused_names(why.pauses)
-    if first.name in paused:  # Prefer a run whose workflow isn't paused.
-        first = line.exclude(name__in=paused).first() or first
-        why = WhyWaiting([first], using)
-    return why.explain(first)
+    """Return why the next run in a queue's backlog is waiting, or an empty tuple if there is none."""
+    (load,) = queues_at_work(using, most=0, names=[queue])
+    run = _readable(WorkflowStatus.objects.using(using).filter(pk=load.first)).first()
+    return () if run is None else WhyWaiting([run], using).explain(run)
 
 
 def reasons_in_brief(
@@ -299,6 +299,13 @@ def _next_to_start(queue: str, paused: Sequence[str], using: str) -> list[str]:
     reader = FrontReader(WorkflowStatus.objects.db_manager(using).claim(queue, ready))
     reader.prefetch(SLOTS)
     return [row.id for row in LimitedClaim(reader, counter).preview().plan]
+
+
+class Ahead(NamedTuple):
+    """A number of runs that go before another one, and since when the first of them has been waiting."""
+
+    runs: int
+    since: datetime | None
 
 
 class WhyWaiting:
@@ -354,14 +361,11 @@ class WhyWaiting:
         return retrying + self.waiting_steps.get(run.pk, [])
 
     def _reasons(self, run: Any) -> Iterator[Reason]:
+        pauses = [explain_pause(pause) for pause in self.pauses if run.name in list_names(pause.name)]
         if run.status == Status.PENDING:
-            silent = check_worker(run, self.workers)
-            if silent is not None:
-                yield silent
-            yield from self._explain_steps(run)
+            yield from self._while_running(run, pauses)
             return
         obstacles = list(self._obstacles(run))
-        pauses = [explain_pause(pause) for pause in self.pauses if run.name in list_names(pause.name)]
         yield from pauses
         yield from obstacles
         has_woken = run.wake_at is not None and run.wake_at <= run.clock
@@ -373,6 +377,10 @@ class WhyWaiting:
             yield self._add_cause(why_held(run, self.using))
         elif run.status == Status.DELAYED:
             yield why_delayed(run)
+        elif has_woken:
+            yield from self._explain_steps(run)
+            if not any(obstacle.cause == Cause.PAUSED for obstacle in obstacles):
+                yield self._explain_woken(run)
         else:
             of_steps = self._explain_steps(run)
             yield from of_steps
@@ -381,6 +389,28 @@ class WhyWaiting:
                 wait = _add_cursor(wait, run, self.using)
             if not (of_steps and wait.cause == Cause.SLEEPING):  # A step's wait is stored like a sleep.
                 yield wait
+
+    def _while_running(self, run: Any, pauses: Sequence[Reason]) -> Iterator[Reason]:
+        if silent := check_worker(run, self.workers):
+            yield silent
+            yield from pauses
+        else:
+            text = _("This run is still executing, but won't begin another step.")
+            yield from (replace(pause, text=f"{pause.text} {text}") for pause in pauses)
+        yield from self._explain_steps(run)
+
+    def _explain_woken(self, run: Any) -> Reason:
+        """Explain why a suspended run that is due has not continued."""
+        if run.claim_seq is None:  # It gave up its place in the limits, so it has to be queued again.
+            text = _("Due, and waiting for a worker to queue it.")
+            return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
+        if not self.in_brief and run.queue in self.queues:
+            # It has kept its place in the shared limits, so only those per worker can stop it.
+            full = self._get_limits(run.queue).explain_worker_limit(run, self.workers.able(run))
+            if obstacle := full or self._position_of_woken(run):
+                return replace(obstacle, text=" ".join([_("Ready to continue."), obstacle.text]))
+        text = _("Ready to continue, and waiting for a free worker slot.")
+        return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
 
     def _obstacles(self, run: Any) -> Iterator[Reason]:
         """Yield what prevents the run from being claimed: a missing or paused queue, or no worker for it."""
@@ -411,30 +441,51 @@ class WhyWaiting:
         if not self.in_brief:
             yield from self._position(run, is_blocked=is_held or bool(full))
 
+    def _get_limits(self, queue: str) -> FullLimits:
+        if queue not in self._limits:
+            of_queue = [each for each in self.runs if each.queue == queue]
+            self._limits[queue] = FullLimits(self.queues[queue], of_queue, self.using)
+        return self._limits[queue]
+
     def _full_limits(self, run: Any) -> list[Reason]:
-        if run.queue not in self._limits:
-            of_queue = [each for each in self.runs if each.queue == run.queue]
-            self._limits[run.queue] = FullLimits(self.queues[run.queue], of_queue, self.using)
-        limits = self._limits[run.queue]
+        limits = self._get_limits(run.queue)
         found = list(limits.explain(run))
         of_workers = limits.explain_worker_limit(run, self.workers.able(run))
         return found if of_workers is None else [*found, of_workers]
 
     def _position(self, run: Any, *, is_blocked: bool) -> Iterator[Reason]:
-        """Yield a `Reason` that says how many runs are queued ahead of this one, or that it starts next."""
-        paused = list_paused_names(self.pauses)
-        if not is_blocked and run.pk in _next_to_start(run.queue, paused, self.using):
+        """Yield a `Reason` that says how many runs are ahead of this queued one, or that it starts next."""
+        woken = self._count_woken_ahead(run)
+        if not (is_blocked or woken.runs) and run.pk in _next_to_start(run.queue, self._paused, self.using):
             yield self._next(run)
             return
-        line = WorkflowStatus.objects.using(self.using).filter(queue=run.queue, line__isnull=False)
-        line = line.exclude(name__in=paused)
-        count = sum(
-            ahead[: MAX_AHEAD + 1].count()
-            for ahead in (line.filter(rank__lt=run.rank), line.filter(rank=run.rank, line__lt=run.line))
-        )
-        if count:
-            first = line.order_by("rank", "line").values_list("created_at", flat=True).first()
-            yield _explain_position(run.queue, count, "" if first is None else format_time(first))
+        line = self._line(run.queue)
+        higher = _count_queued(line.filter(rank__lt=run.rank))
+        earlier = _count_queued(line.filter(rank=run.rank, line__lt=run.line))
+        if position := _explain_position(run.queue, [higher, earlier, woken]):
+            yield position
+
+    def _position_of_woken(self, run: Any) -> Reason | None:
+        """Return a `Reason` that says how many runs are ahead of this due one, or None if it goes next."""
+        ahead = [self._count_woken_ahead(run)]
+        higher = self._line(run.queue).filter(rank__lt=run.rank)
+        # It doesn't wait for queued runs that a limit blocks.
+        if higher.filter(pk__in=_next_to_start(run.queue, self._paused, self.using)).exists():
+            ahead.append(_count_queued(higher))
+        return _explain_position(run.queue, ahead)
+
+    @cached_property
+    def _paused(self) -> list[str]:
+        return list_paused_names(self.pauses)
+
+    def _line(self, queue: str) -> QuerySet[Any]:
+        line: QuerySet[Any] = WorkflowStatus.objects.using(self.using).filter(queue=queue, line__isnull=False)
+        return line.exclude(name__in=self._paused)
+
+    def _count_woken_ahead(self, run: Any) -> Ahead:
+        place = {"queue": run.queue, "rank": run.rank, "wake_at": run.wake_at and aware(run.wake_at)}
+        params = {**place, "paused": self._paused or None, "most": MAX_AHEAD + 1}
+        return Ahead(*statements.fetch("select_woken_ahead", params, self.using)[0])
 
     def _next(self, run: Any) -> Reason:
         able = self.workers.able(run)
@@ -473,7 +524,15 @@ def count_stranded_runs(queue: str, using: str) -> Counter[str]:
     return Counter({version: count for version, count in found.items() if not workers.have(version, queue)})
 
 
-def _explain_position(queue: str, count: int, since: str) -> Reason:
+def _count_queued(runs: QuerySet[Any]) -> Ahead:
+    since = runs.order_by("rank", "line").values_list("created_at", flat=True).first()
+    return Ahead(runs[: MAX_AHEAD + 1].count() if since else 0, since)
+
+
+def _explain_position(queue: str, ahead: Sequence[Ahead]) -> Reason | None:
+    if not (count := sum(each.runs for each in ahead)):
+        return None
+    since = format_time(min(aware(each.since) for each in ahead if each.since))
     words = {"count": f"{min(count, MAX_AHEAD):,}", "queue": queue, "since": since}
     if count > MAX_AHEAD:
         text = _("More than %(count)s runs are ahead in queue '%(queue)s', the first since %(since)s.")

@@ -23,11 +23,20 @@ from django.utils.translation import ngettext
 from django_durable.core.crashes import ALONE_AFTER
 from django_durable.core.durations import in_words
 from django_durable.core.obstacles import MAX_INTERRUPTIONS, Obstacle
-from django_durable.core.states import APPROVAL, PARKED, UNDO_FAILED, WITHOUT_CODE, Status
+from django_durable.core.states import (
+    ACTIVE,
+    APPROVAL,
+    BACKLOG,
+    PARKED,
+    UNDO_FAILED,
+    UNFINISHED,
+    WITHOUT_CODE,
+    Status,
+)
 from django_durable.database import statements
 from django_durable.database.statements import aware
 from django_durable.diagnostics.invariants import unrecovered_runs, violations
-from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
+from django_durable.diagnostics.reasons import PAUSES, AbleWorkers, Cause, Reason
 from django_durable.diagnostics.stats import (
     MAX_EXPLAINED,
     MAX_QUEUES,
@@ -35,17 +44,23 @@ from django_durable.diagnostics.stats import (
     Tally,
     count_approvals_and_lost_workers,
     count_statuses,
-    explain_queues,
+    count_unfinished,
     has_status,
     queues_at_work,
+    read_queues,
 )
 from django_durable.diagnostics.suspects import find_suspects
 from django_durable.diagnostics.triggers import explain_missing_triggers
-from django_durable.diagnostics.waiting import explain_pause, reasons_in_brief, why_queue_waits
+from django_durable.diagnostics.waiting import (
+    describe_still_running,
+    explain_pause,
+    reasons_in_brief,
+    why_queue_waits,
+)
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.models.executor import OBSTACLES, STUCK_RUNS
-from django_durable.models.pause import WorkflowPause, list_names, list_paused_names, read_pauses
+from django_durable.models.pause import WorkflowPause, list_paused_names, read_pauses
 from django_durable.models.queue import HELD_UNTIL
 from django_durable.models.repair import find_lagging_sequences, list_worker_databases
 from django_durable.models.schedule import Schedule
@@ -59,7 +74,6 @@ MAX_SUSPECTS = 10  # how many are named; every run of a worker that keeps crashi
 ALL = 1_000_000_000
 SECOND = timedelta(seconds=1)
 LOST_WORKER = "lost_worker"
-UNFINISHED = (Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED)
 
 
 class Severity(IntEnum):
@@ -81,11 +95,16 @@ class Problem:
     runs: Tally = Tally(0)  # noqa: RUF009 (it is immutable)
     status: str = Status.ENQUEUED  # the status of the affected runs
     queue: str | None = None
-    waited: timedelta | None = None  # how long the oldest of them has been queued
+    waited: timedelta | None = None  # how long the oldest of them has been in the backlog
     # These are set if the problem concerns a single run, schedule or workflow.
     run: str | None = None
     schedule: str | None = None
     workflow: str | None = None
+
+    @property
+    def is_pause(self) -> bool:
+        """Whether this is a paused queue or workflow, or a task that is on hold."""
+        return self.cause in PAUSES or self.workflow is not None
 
 
 class Survey:
@@ -118,12 +137,23 @@ class Survey:
     @cached_property
     def reasons(self) -> dict[str, tuple[Reason, ...]]:
         """Map each queue's name to the reasons why its next run hasn't started."""
-        return explain_queues(self._busy_queues, self.workers)
+        return {queue.name: self._reasons_of_runs.get(queue.first or "", ()) for queue in self._busy_queues}
 
     @cached_property
-    def _busy_queues(self) -> list[QueueAtWork]:
-        """The queues that have at least one queued run, loaded without counts to keep the query cheap."""
-        return [queue for queue in queues_at_work(self.using, most=0) if queue.first]
+    def _reasons_of_runs(self) -> dict[str, tuple[Reason, ...]]:
+        """Explain the next run and the first queued run of up to MAX_EXPLAINED queues."""
+        queues = list(self._busy_queues.items())[:MAX_EXPLAINED]
+        ids = {run for queue, first_queued in queues for run in (queue.first, first_queued) if run}
+        return reasons_in_brief(list(ids), self.using, self.workers)
+
+    @cached_property
+    def _busy_queues(self) -> dict[QueueAtWork, str | None]:
+        """Map the queues with a backlog to their first queued run. Nothing is counted, to keep this cheap."""
+        return {queue: queued for queue, queued in read_queues(self.using, most=0).items() if queue.first}
+
+    @cached_property
+    def _overdue_runs(self) -> list[Problem]:
+        return list(self._find_overdue_runs())
 
     @cached_property
     def _pauses(self) -> list[WorkflowPause]:
@@ -149,7 +179,7 @@ class Survey:
             *self._find_silent_workers(),
             *self._find_missing_queues(),
             *self._find_blocked_queues(),
-            *self._find_overdue_runs(),
+            *self._overdue_runs,
             *self._find_overdue_timeouts(),
             *self._find_stopped_schedules(),
             *self._find_code_that_does_not_stop(),
@@ -177,10 +207,11 @@ class Survey:
 
     def _find_missing_workers(self, *, is_expected: bool) -> Iterator[Problem]:
         """Report an outage if no worker is alive, although runs are unfinished or the caller expects one."""
-        status = next((status for status in UNFINISHED if self.counts[status].number), None)
+        statuses = (BACKLOG, Status.PENDING, Status.WAITING, Status.DELAYED)
+        status = next((status for status in statuses if self.counts[status].number), None)
         if self.workers.alive or not (status or is_expected):
             return
-        status = status or Status.ENQUEUED
+        status = status or BACKLOG
         waited = max((queue.waited for queue in self._busy_queues if queue.waited is not None), default=None)
         reason = self.workers.report_no_worker(None)
         yield _from_reason(reason, Severity.OUTAGE, runs=self.counts[status], status=status, waited=waited)
@@ -222,19 +253,23 @@ class Survey:
         names = [each.queue for each in found if each.queue]
         queues = queues_at_work(self.using, self.most + 1, names=names) if names else []
         counts = {queue.name: Tally.capped(queue.waiting, self.most) for queue in queues}
-        return [replace(each, runs=counts[each.queue]) for each in found if each.queue in counts]
+        return [replace(each, runs=counts[each.queue], status=BACKLOG) for each in found if each.queue]
 
     def _examine(self, queue: QueueAtWork) -> Iterator[Problem]:
         """Yield the health problems of one queue.
 
-        Check whether its next run needs manual action, whether any worker serves it, and whether a run has
-        been queued for longer than `max_age`.
+        Check whether its first queued run needs manual action, whether any worker serves it, and whether a
+        run has been in its backlog for longer than `max_age`.
         """
-        reasons = [
-            reason
-            for reason in self.reasons.get(queue.name, ())
-            if reason.needs_you and reason.cause not in (Cause.NO_WORKER, Cause.WORKFLOW_PAUSED)
-        ]
+        if first_queued := self._busy_queues[queue]:
+            reasons = [
+                reason
+                for reason in self._reasons_of_runs.get(first_queued, ())
+                if reason.needs_you and reason.cause not in (Cause.NO_WORKER, Cause.WORKFLOW_PAUSED)
+            ]
+        else:  # What else blocks a due run is in `_overdue_runs`.
+            reasons = [reason for reason in self.reasons.get(queue.name, ()) if reason.cause == Cause.PAUSED]
+        is_explained = reasons or any(problem.run == queue.oldest for problem in self._overdue_runs)
         is_paused = queue.is_paused or queue.oldest is None  # The workflows of all its runs may be paused.
         facts: dict[str, Any] = {"queue": queue.name, "waited": queue.waited}
         for reason in reasons:
@@ -245,24 +280,28 @@ class Survey:
         if not self.workers.serving(queue.name):
             severity = Severity.NOTICE if is_paused else Severity.OUTAGE
             yield _from_reason(self.workers.report_no_worker(queue.name), severity, **facts)
-        elif not (reasons or is_paused) and queue.waited is not None and queue.waited > self.max_age:
-            text = _("A run in queue '%(queue)s' has been waiting for %(time)s.")
-            text %= {"queue": queue.name, "time": _round(queue.waited)}
+        elif not (is_explained or is_paused) and queue.waited is not None and queue.waited > self.max_age:
+            text = _("A run in queue '%(queue)s' has been waiting for %(time)s. Its id is '%(id)s'.")
+            text %= {"queue": queue.name, "time": _round(queue.waited), "id": queue.oldest}
             text = " ".join([text, *(reason.text for reason in self.reasons.get(queue.name, ()))])
             todo = _("add workers, raise the limits that apply, or end the transaction that locks the run.")
-            yield Problem("backlog", Severity.OUTAGE, text, todo, queue=queue.name)
+            yield Problem("backlog", Severity.OUTAGE, text, todo, queue=queue.name, run=queue.oldest)
 
     def _find_overdue_runs(self) -> Iterator[Problem]:
-        """Report delayed and suspended runs that are past their wake-up time but haven't been picked up."""
+        """Report runs that are due but haven't been picked up, unless `_examine()` gives the cause."""
         params = {"most": self.most, "paused": list_paused_names(self._pauses) or None}
         rows = statements.fetch("select_overdue_runs", params, self.using)
-        rows = heapq.nlargest(MAX_EXPLAINED, rows, key=itemgetter(2))
-        late = [(queue, run, overdue) for queue, run, overdue in rows if overdue > self._patience]
-        reasons = reasons_in_brief([run for _queue, run, _overdue in late], self.using, self.workers)
-        for queue, run, overdue in late:
+        late = [
+            row for row in heapq.nlargest(MAX_EXPLAINED, rows, key=itemgetter(2)) if row[2] > self._patience
+        ]
+        reasons = reasons_in_brief([run for _queue, run, *_rest in late], self.using, self.workers)
+        examined = {queue.name for queue in self._busy_queues}
+        for queue, run, overdue, is_suspended in late:
+            obstacle = next((reason for reason in reasons.get(run, ()) if reason.needs_you), None)
+            if is_suspended and queue in examined and (obstacle is None or obstacle.cause == Cause.NO_WORKER):
+                continue
             text = _("Run '%(id)s' in queue '%(queue)s' has been due for %(time)s.")
             text %= {"id": run, "queue": queue, "time": _round(overdue)}
-            obstacle = next((reason for reason in reasons.get(run, ()) if reason.needs_you), None)
             if obstacle is not None and self.workers.alive:
                 text, todo = f"{text} {obstacle.text}", obstacle.todo
             elif overdue > self.max_age:
@@ -274,7 +313,7 @@ class Survey:
 
     def _find_overdue_timeouts(self) -> Iterator[Problem]:
         """Report runs that should have timed out or expired by now, but haven't."""
-        unfinished = self._runs.filter(status__in=sorted(UNFINISHED))
+        unfinished = self._runs.filter(status__in=sorted(ACTIVE))
         unstarted = self._runs.filter(status__in=[Status.DELAYED, Status.ENQUEUED])
         for column, runs in (("deadline", unfinished), ("expires_at", unstarted)):
             since = Now() - self._patience  # A run can be enqueued with a time that is already in the past.
@@ -331,7 +370,7 @@ class Survey:
     def _find_interrupted_runs(self) -> Iterator[Problem]:
         """Report runs that keep starting over because their workers shut down before they finish."""
         # An interrupted run returns to the front of its queue, so the other queued runs needn't be checked.
-        firsts = [queue.first for queue in self._busy_queues]
+        firsts = [first for first in self._busy_queues.values() if first]
         params = {"queued": statements.text_array(firsts), "times": MAX_INTERRUPTIONS, "most": MAX_EXPLAINED}
         for (run,) in statements.fetch("select_interrupted_runs", params, self.using):
             text = _(
@@ -424,9 +463,11 @@ class Survey:
 
     def _find_pauses(self) -> Iterator[Problem]:
         for pause in self._pauses:
-            queued = self._runs.filter(has_status(Status.ENQUEUED), name__in=list_names(pause.name))
-            runs = Tally.capped(queued.order_by()[: self.most + 1].count(), self.most)
-            yield _from_reason(explain_pause(pause), Severity.NOTICE, runs=runs, workflow=pause.name)
+            unfinished, running = count_unfinished(pause.name, self.using, self.most + 1)
+            reason, runs = explain_pause(pause), Tally.capped(unfinished, self.most)
+            if running:
+                reason = replace(reason, text=f"{reason.text} {describe_still_running(running)}")
+            yield _from_reason(reason, Severity.NOTICE, runs=runs, status=UNFINISHED, workflow=pause.name)
 
     def _find_notices(self) -> Iterator[Problem]:
         asking, lost = count_approvals_and_lost_workers(self.using, self.most + 1)

@@ -53,7 +53,7 @@ from django_durable.runs.headers import read_keep, read_row_keys
 PAYLOAD_CHARACTERS = 300  # characters shown of the input and the output
 MAX_STEPS = 50
 MILLISECOND = timedelta(milliseconds=1)
-QUEUE_COLUMNS = ("queue", "queued", "oldest", "running", "limit", "workers", "why the first run is waiting")
+QUEUE_COLUMNS = ("queue", "backlog", "oldest", "running", "limit", "workers", "why the first run is waiting")
 MOMENTS = {"enqueued": "created_at", "started": "started_at", "ended": "completed_at"}
 
 

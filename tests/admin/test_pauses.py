@@ -8,9 +8,11 @@ from html import unescape
 import pytest
 from django.contrib.admin.models import LogEntry
 from django.contrib.auth.models import Permission, User
+from django.core.management import call_command
 
-from django_durable import control, workflow
-from django_durable.testing import drain
+from django_durable import Status, control, sleep, step, workflow
+from django_durable.testing import drain, shift
+from tests.factories import ExecutorFactory, WorkflowFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -52,3 +54,66 @@ def test_pausing_a_workflow_requires_the_permission_to_pause_queues(client):
         text = client.get(page).text
         assert "is paused" in text
         assert PAUSES not in text
+
+
+def page_of(client, run_id):
+    return unescape(client.get(f"/admin/durable/workflowstatus/{run_id}/change/").text)
+
+
+@pytest.mark.parametrize("page", [*PAGES, PAUSES, "/admin/durable/workflowstatus/"])
+def test_a_pause_is_not_shown_as_a_fault(admin_client, page):
+    ExecutorFactory()
+    control.pause_workflows(NAME)
+    control.pause("default")
+    text = admin_client.get(page).text
+    assert "is paused" in text
+    assert not re.search("Needs attention|needs-somebody|durable-alarm|[Rr]esume the", text)
+
+
+def test_a_run_that_is_still_executing_is_shown_as_paused(admin_client, capsys):
+    WorkflowFactory(id="busy", name=NAME, status=Status.PENDING, executor_id=ExecutorFactory().pk)
+    WorkflowFactory(id="ended", name=NAME)
+    assert "Pause workflow" in page_of(admin_client, "busy")
+    for command in (
+        ["durable_workflows", "pause", NAME],
+        ["durable_status"],
+        ["durable_runs", "show", "busy"],
+    ):
+        call_command(*command)
+        output = capsys.readouterr().out
+        assert "paused" in output
+        assert "run is still executing" in output
+        assert "Needs attention" not in output
+    assert "1 run is still executing" in admin_client.get("/admin/durable/").text
+    assert "is paused" in page_of(admin_client, "busy")
+    assert "is waiting" not in page_of(admin_client, "busy")
+    assert "Pause workflow" not in page_of(admin_client, "busy") + page_of(admin_client, "ended")
+
+
+def test_a_pause_affects_runs_that_sleep_or_retry(admin_client):
+    @step(max_attempts=2, interval=60)
+    def fail():
+        raise ConnectionError
+
+    job = workflow(name="shop.job")(lambda fails: fail() if fails else sleep(3600))
+    retrying, _sleeping = job.enqueue(True), job.enqueue(False)
+    drain()
+    job.enqueue(False)
+    job.using(delay=3600).enqueue(False)
+    ExecutorFactory()
+    control.pause_workflows("shop.job")
+    (row,) = admin_client.get("/admin/durable/").context["durable"]["problems"]
+    assert row.runs.number == admin_client.get(row.runs.url).context["cl"].result_count == 4
+    assert "if the pause is over" in page_of(admin_client, retrying.id)
+    shift(120)
+    assert "after the pause" in page_of(admin_client, retrying.id)
+
+
+def test_the_pause_page_suggests_the_full_name_and_lists_the_projects_names_first(admin_client):
+    workflow(name="shop.workflows.newsletter")(lambda: None)
+    response = admin_client.post(PAUSES, {"name": "newsletter"})
+    (message,) = response.context["messages"]
+    assert "shop.workflows.newsletter" in str(message)
+    names = response.context["names"]
+    assert names.index("shop.workflows.newsletter") < names.index("django_durable.undo")
+    assert "keep counting" in response.text

@@ -28,6 +28,16 @@ def queued(**columns):
     return run_in(Status.ENQUEUED, **columns)
 
 
+def due(since=HOUR, **columns):
+    return run_in(Status.WAITING, wake_at=Now() - since, **columns)
+
+
+def ahead(run):
+    (reason,) = control.why_waiting(run.pk)
+    assert reason.cause == Cause.IN_LINE
+    return reason.used
+
+
 def causes(run):
     return [reason.cause for reason in control.why_waiting(run.pk)]
 
@@ -39,14 +49,14 @@ def worker():
 
 class TestCausesThatNeedAnOperator:
     @pytest.mark.usefixtures("worker")
-    def test_why_waiting_says_since_when_a_queue_has_been_paused_and_suggests_resuming_it(self):
+    def test_why_waiting_says_since_when_a_queue_has_been_paused(self):
         run = queued()
         Queue.objects.filter(pk="default").pause()
         first, *_ = control.why_waiting(run.pk)
         assert (first.cause, first.queue, first.needs_you) == (Cause.PAUSED, "default", True)
         assert first.since == Queue.objects.get(pk="default").paused_at
         assert "Queue 'default' is paused." in str(first)
-        assert "Needs attention: resume the queue." in str(first)
+        assert "Needs attention" not in str(first)
 
     @pytest.mark.usefixtures("worker")
     def test_a_missing_queue_is_reported(self):
@@ -188,6 +198,37 @@ class TestQueuePosition:
         assert control.why_queue_waits("default") == ()
         queued()
         assert [reason.cause for reason in control.why_queue_waits("default")] == [Cause.NEXT]
+
+    def test_due_runs_are_ahead_of_queued_ones_unless_their_priority_is_lower(self):
+        new, low = queued(), due(priority=-1)
+        assert (causes(new), ahead(low)) == ([Cause.NEXT], 1)
+        second, first = due(), due(2 * HOUR)
+        assert causes(first) == [Cause.NEXT]
+        assert [ahead(run) for run in (second, new, low)] == [1, 2, 3]
+        assert control.queues()[0].first == first.pk
+        urgent = queued(priority=1)
+        assert (causes(urgent), ahead(first), control.queues()[0].first) == ([Cause.NEXT], 1, urgent.pk)
+
+    def test_a_due_run_is_not_behind_runs_that_cannot_start(self):
+        LimitFactory(key="k", max_running=1)
+        run = due(limit_key="k")
+        queued(priority=1, limit_key="k")
+        queued(priority=1, name="other")
+        due(priority=1, name="other")
+        control.pause_workflows("other")
+        assert causes(run) == [Cause.NEXT]
+
+    def test_a_due_run_is_held_back_by_a_limit_per_worker(self, worker):
+        Queue.objects.set("default", worker_concurrency=1)
+        run_in(Status.PENDING, executor_id=worker.pk)
+        assert causes(due()) == [Cause.WORKERS_FULL]
+
+    def test_a_due_run_in_a_paused_queue_is_not_said_to_wait_for_a_slot(self):
+        run = due()
+        control.pause("default")
+        assert (
+            causes(run) == [reason.cause for reason in control.why_queue_waits("default")] == [Cause.PAUSED]
+        )
 
     def test_an_expired_run_is_reported_as_expired(self):
         assert causes(queued(expires_at=Now() - HOUR)) == [Cause.EXPIRED]

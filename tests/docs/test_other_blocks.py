@@ -15,7 +15,7 @@ from django.template import Context, Template
 from django.utils.module_loading import import_string
 from prometheus_client import CollectorRegistry
 
-from django_durable import metrics, workflow
+from django_durable import control, metrics, workflow
 from django_durable.testing import drain
 from tests.docs.blocks import BLOCKS, NOT_RUN, blocks, commands, parse
 from tests.docs.test_code_blocks import PAGES
@@ -54,7 +54,7 @@ TESTED = {
     "text": {"README.md", "docs/installing.md", "docs/quickstart.md"},
     "yaml": {"docs/deploying.md", "docs/monitoring.md"},
 }
-PROMQL = {"and", "by", "increase", "on", "sum"}
+PROMQL = {"and", "by", "increase", "on", "or", "sum"}
 
 
 def needs_a_test(block):
@@ -112,7 +112,7 @@ def test_the_example_progress_template_renders_the_run_status_and_valid_urls(set
 
 @pytest.fixture
 def samples(db):
-    """What Prometheus reads after one run has failed and while another is queued."""
+    """What Prometheus reads after one run has failed and while another is queued and paused."""
 
     @workflow(name="docs.fail")
     def fail():
@@ -124,6 +124,7 @@ def samples(db):
     fail.enqueue()
     drain()
     fail.enqueue()
+    control.pause_workflows(fail.name)
     yield [sample for family in registry.collect() for sample in family.samples]
     disconnect()
 

@@ -54,6 +54,7 @@ from django_durable.core.record_names import WAITS
 from django_durable.core.states import PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.diagnostics.payloads import Payload, format_value
 from django_durable.diagnostics.reasons import (
+    PAUSES,
     Cause,
     describe_cancellation,
     describe_crashes,
@@ -331,7 +332,8 @@ class ListRows:
             reason = run.reasons[0]
             has_next = reason.until and reason.cause == Cause.RETRY
             text = f"{reason.text} {reason.ending}" if has_next else reason.text
-            return format_html('<span class="durable-alarm">{}</span>', text) if reason.needs_you else text
+            is_fault = reason.needs_you and reason.cause not in PAUSES
+            return format_html('<span class="durable-alarm">{}</span>', text) if is_fault else text
         match run.status:
             case Status.ENQUEUED:
                 return self.gettext("Waiting for a free worker slot.")

@@ -54,6 +54,7 @@ from django_durable.core.record_names import RECV, RETRIES, SET_EVENT, WRITE_STR
 from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.diagnostics.payloads import Payload, format_value, parse_failure, redact_failure
 from django_durable.diagnostics.reasons import (
+    PAUSES,
     Cause,
     describe_cancellation,
     describe_crashes,
@@ -74,6 +75,7 @@ from django_durable.inspection.history import (
 )
 from django_durable.models import Executor, Limit, LostWorker, Message, WorkflowStatus
 from django_durable.models.history import Event, StepOutput, StreamEntry, Undo
+from django_durable.models.pause import list_paused_names, read_pauses
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads.errors import Failure
 from django_durable.payloads.model_references import SELECTION
@@ -404,6 +406,12 @@ class RunPage:
 
     def _describe_next_attempt(self, due: datetime | None) -> str:
         now = self._current.now
+        if self.run.status != Status.PENDING and any(reason.cause in PAUSES for reason in self.run.reasons):
+            if due is not None and due > now:
+                return _("Next attempt at %(time)s, if the pause is over by then.") % {
+                    "time": format_time(due)
+                }
+            return _("The next attempt starts after the pause.")
         if due is not None and due > now:
             words = {"time": format_time(due), "duration": length(due - now)}
             return _("Next attempt at %(time)s, in %(duration)s.") % words
@@ -450,8 +458,10 @@ class RunPage:
         return list_follow_ups(self.run)
 
     def _link_to_pause(self) -> str:
-        is_paused = any(reason.cause == Cause.WORKFLOW_PAUSED for reason in self.run.reasons)
-        if is_paused or not may(self.request, "pause_queue"):
+        if not may(self.request, "pause_queue"):
+            return ""
+        pauses = [pause for pause in read_pauses(self.using) if pause.limit_key is None]  # A hold runs out.
+        if self.run.name in list_paused_names(pauses):
             return ""
         return self.links.to("queue", page="pauses", name=self.run.name)
 

@@ -21,11 +21,13 @@ from django_durable.core.options import EARLIEST, LATEST
 from django_durable.core.states import (
     ACTIVE,
     APPROVAL,
+    BACKLOG,
     IN_FLIGHT,
     PARKED,
     RETRYING,
     TIMED_OUT,
     UNDO_FAILED,
+    UNFINISHED,
     WITHOUT_CODE,
     Status,
 )
@@ -54,6 +56,8 @@ STATUS_NAMES: dict[str, Any] = {
     **LABELS,
     APPROVAL: gettext_lazy("Waiting for approval"),
     IN_FLIGHT: gettext_lazy("Counts toward limits"),
+    BACKLOG: gettext_lazy("Backlog"),
+    UNFINISHED: gettext_lazy("Unfinished"),
 }
 # The stored statuses that each derived status, such as "retrying", can correspond to.
 STATUSES_OF_LABELS = {
@@ -63,6 +67,8 @@ STATUSES_OF_LABELS = {
     UNDO_FAILED: {Status.ERROR, Status.CANCELLED, PARKED},
     APPROVAL: {Status.WAITING},
     IN_FLIGHT: {Status.PENDING, Status.WAITING},
+    BACKLOG: {Status.ENQUEUED, Status.WAITING},
+    UNFINISHED: set(ACTIVE),
 }
 SEARCH_WORDS = {
     "exact": gettext_lazy("id '%(term)s'"),

@@ -8,9 +8,9 @@ from typing import Any
 from django.core.management.base import CommandError, CommandParser
 
 from django_durable import control
-from django_durable.diagnostics.reasons import AbleWorkers
-from django_durable.diagnostics.stats import explain_queues, queues_at_work
+from django_durable.diagnostics.stats import queues_at_work
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
+from django_durable.health.survey import Survey
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.details import format_queues, summarize_queues
 from django_durable.management.output import printable
@@ -50,9 +50,8 @@ class Command(DurableCommand):
             self.stdout.write(f"{printable(name)}: {result}")
 
     def _list(self, using: str, options: dict[str, Any]) -> None:
-        loads = queues_at_work(using)
-        workers = AbleWorkers(using)
-        queues = summarize_queues(loads, explain_queues(loads, workers), workers)
+        survey = Survey(using)
+        queues = summarize_queues(queues_at_work(using), survey.reasons, survey.workers)
         self.stdout.write(
             json.dumps(queues) if options["format"] == "json" else "\n".join(format_queues(queues))
         )

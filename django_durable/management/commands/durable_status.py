@@ -84,6 +84,7 @@ def collect_status(using: str) -> dict[str, Any]:
                 "cause": each.cause,
                 "queue": each.queue,
                 **({"workflow": each.workflow} if each.workflow else {}),
+                "is_pause": each.is_pause,
                 "runs": each.runs.number,
                 "text": _describe_problem(each),
             }
@@ -115,13 +116,14 @@ def collect_status(using: str) -> dict[str, Any]:
 
 def _describe_problem(problem: Problem) -> str:
     runs = f"{problem.runs} run{'' if problem.runs == Tally(1) else 's'} affected"
-    waited = "" if problem.waited is None else f", queued for up to {format_age(problem.waited)}"
+    waited = "" if problem.waited is None else f", waiting for up to {format_age(problem.waited)}"
     affected = f"{runs}{waited}." if problem.runs.number else ""
     todo = problem.todo
     if problem.cause == Cause.PAUSED:
-        todo = "resume it with manage.py durable_queues resume."
+        todo = f"the pause lasts until `manage.py durable_queues resume {shlex.quote(str(problem.queue))}`."
     elif problem.cause == Cause.WORKFLOW_PAUSED:
-        todo = f"resume it with `manage.py durable_workflows resume {shlex.quote(str(problem.workflow))}`."
+        name = shlex.quote(str(problem.workflow))
+        todo = f"the pause lasts until `manage.py durable_workflows resume {name}`."
     return " ".join(filter(None, [problem.text, affected, capfirst(todo)]))
 
 
@@ -161,8 +163,7 @@ def _format_status(status: dict[str, Any]) -> Iterator[str]:
         or "no runs"
     )
     yield ""
-    yield "Needs attention:" if status["problems"] else "Nothing needs attention."
-    yield from (f"  - {printable(problem['text'])}" for problem in status["problems"])
+    yield from _format_problems(status["problems"])
     yield ""
     yield from format_queues(status["queues"])
     tables: dict[tuple[str, ...], list[Sequence[object]]] = {
@@ -182,6 +183,15 @@ def _format_status(status: dict[str, Any]) -> Iterator[str]:
         late = f" (overdue by {format_age(now - at)})" if now - at > OVERDUE else ""
         yield ""
         yield f"next schedule: {printable(schedule['schedule'])} at {format_instant(at)}{late}"
+
+
+def _format_problems(problems: Sequence[dict[str, Any]]) -> Iterator[str]:
+    if not problems:
+        yield "Nothing needs attention."
+    for heading, is_pause in (("Needs attention:", False), ("Paused:", True)):
+        if texts := [problem["text"] for problem in problems if problem["is_pause"] == is_pause]:
+            yield heading
+            yield from (f"  - {printable(text)}" for text in texts)
 
 
 def _format_time_since(moment: str, now: datetime) -> str | None:

@@ -9,6 +9,8 @@ from django.core.management.base import CommandParser
 from django_durable import control
 from django_durable.database import routing
 from django_durable.diagnostics.reasons import AbleWorkers
+from django_durable.diagnostics.stats import count_unfinished
+from django_durable.diagnostics.waiting import describe_still_running
 from django_durable.management.base import DurableCommand, add_database_option
 from django_durable.management.output import printable
 from django_durable.models.pause import check_names, read_pauses
@@ -23,7 +25,9 @@ class Command(DurableCommand):
 
     def add_arguments(self, parser: CommandParser) -> None:
         verbs = parser.add_subparsers(dest="verb", required=True, metavar="pause | resume")
-        pause = verbs.add_parser("pause", help="start, wake and retry no runs; running code finishes")
+        pause = verbs.add_parser(
+            "pause", help="start and wake no runs; running ones stop before their next step"
+        )
         resume = verbs.add_parser("resume", aliases=["unpause"], help="let the runs continue")
         for verb in (pause, resume):
             verb.add_argument("names", nargs="+", metavar="NAME", help="the name of a workflow or task")
@@ -40,6 +44,8 @@ class Command(DurableCommand):
         for name in names:
             count = control.pause_workflows(name)
             self.stdout.write(f"{printable(name)}: {'paused' if count else 'already paused'}")
+            if running := sum(count_unfinished(name, using)[1] for using in routing.visible()):
+                self.stdout.write(describe_still_running(running))
         for using in routing.visible():
             for worker in AbleWorkers(using).alive:
                 if worker.format < FIRST_FORMAT_WITH_PAUSES:

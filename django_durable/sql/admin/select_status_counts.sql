@@ -6,18 +6,18 @@
 --   returns    status or label, count, whether there are runs that were not examined
 WITH begun AS MATERIALIZED (
     (
-        SELECT w.id, w.status, true AS may_retry FROM durable_workflow_status AS w
+        SELECT w.id, w.status, true AS may_retry, false AS is_due FROM durable_workflow_status AS w
         WHERE w.executor_id IS NOT NULL AND w.status = 'PENDING' ORDER BY w.executor_id LIMIT %(most)s
     ) UNION ALL (
-        SELECT w.id, w.status, w.wake_at IS NOT NULL FROM durable_workflow_status AS w
+        SELECT w.id, w.status, w.wake_at IS NOT NULL, {{has_woken}} FROM durable_workflow_status AS w
         WHERE w.status = 'WAITING' AND w.claim_seq IS NOT NULL ORDER BY w.queue, w.wake_at LIMIT %(most)s
     ) UNION ALL (
-        SELECT w.id, w.status, w.wake_at IS NOT NULL FROM durable_workflow_status AS w
+        SELECT w.id, w.status, w.wake_at IS NOT NULL, {{has_woken}} FROM durable_workflow_status AS w
         WHERE w.status = 'WAITING' AND w.claim_seq IS NULL ORDER BY w.queue, w.wake_at LIMIT %(most)s
     )
 ), of_begun AS (
     SELECT count(*) FILTER (WHERE begun.status = 'PENDING') AS running,
-        count(*) FILTER (WHERE begun.status = 'WAITING') AS waiting
+        count(*) FILTER (WHERE begun.status = 'WAITING') AS waiting, count(*) FILTER (WHERE begun.is_due) AS due
     FROM begun
 ), of_steps AS (
     -- One scan for an array of ids is much faster than a lookup for each run.
@@ -86,6 +86,7 @@ of_undos, LATERAL (
         ('PENDING', of_begun.running, of_begun.running),
         ('WAITING', of_begun.waiting, of_begun.waiting),
         ('DELAYED', of_delayed.total, of_delayed.total),
+        ('backlog', of_queued.total + of_begun.due, greatest(of_queued.total, of_begun.waiting)),
         ('retrying', of_steps.retrying + of_delayed.retrying, greatest(of_begun.running, of_begun.waiting, of_delayed.total)),
         ('no_code', of_delayed.no_code, of_delayed.total),
         ('SUCCESS', greatest(of_finished.total - of_unsuccessful.total, 0), of_finished.total / 2),

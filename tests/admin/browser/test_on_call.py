@@ -41,7 +41,7 @@ def test_an_operator_sees_the_newest_failures(hands):
 
 def test_the_overview_shows_how_long_runs_wait_and_which_queue_has_no_worker(hands):
     hands.open().sees("No worker serves queue 'videos'.")
-    oldest = hands.page.locator("tr:has(th:has-text('reports')) [data-label='Oldest queued']").inner_text()
+    oldest = hands.page.locator("tr:has(th:has-text('reports')) [data-label='Longest wait']").inner_text()
     assert int(oldest.partition(" min")[0]) >= 41
 
 
