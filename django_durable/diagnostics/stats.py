@@ -25,7 +25,6 @@ from django_durable.core.states import (
     Status,
 )
 from django_durable.database import statements
-from django_durable.diagnostics.reasons import AbleWorkers, Reason
 from django_durable.models import Event, WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
 from django_durable.models.pause import list_names, list_paused_names, read_pauses
