@@ -57,6 +57,8 @@ CREATE TABLE durable_executor (
     async_slots integer,
     -- Long steps at the last heartbeat: run id -> [[number, name, seconds]]
     steps jsonb,
+    -- Workers with the same value take turns to look for work
+    team text,
     CONSTRAINT durable_executor_pkey PRIMARY KEY (id)
 );
 CREATE INDEX durable_lease ON durable_executor USING btree (lease_expires_at);
@@ -389,6 +391,7 @@ CREATE INDEX durable_versioned_follow_ups ON durable_workflow_status USING btree
 CREATE INDEX durable_wait_topics ON durable_workflow_status USING gin (wait_topics) WITH (fastupdate=off) WHERE status = 'WAITING'::text AND wait_topics IS NOT NULL;
 CREATE INDEX durable_waiters ON durable_workflow_status USING btree (wait_topic) WHERE status = 'WAITING'::text AND wait_topic IS NOT NULL;
 CREATE INDEX durable_wake ON durable_workflow_status USING btree (queue, wake_at) WHERE claim_seq IS NOT NULL AND status = 'WAITING'::text;
+CREATE INDEX durable_wake_by_rank ON durable_workflow_status USING btree (queue, rank, wake_at, claim_seq) WHERE claim_seq IS NOT NULL AND rank IS NOT NULL AND wake_at IS NOT NULL;
 CREATE INDEX durable_wake_into_line ON durable_workflow_status USING btree (queue, wake_at) WHERE claim_seq IS NULL AND status = 'WAITING'::text;
 CREATE TRIGGER durable_check_format BEFORE UPDATE OF claim_token ON durable_workflow_status FOR EACH ROW WHEN (old.claim_token IS NULL AND new.claim_token IS NOT NULL AND (old.headers ? 'min_format'::text OR old.limit_key IS NOT NULL AND current_setting('durable.knows_patterns'::text, true) IS DISTINCT FROM 'on'::text)) EXECUTE FUNCTION durable_check_format();
 CREATE TRIGGER durable_hold_new_run BEFORE INSERT ON durable_workflow_status FOR EACH ROW WHEN (new.headers ? 'turn'::text OR new.deduplication_id IS NOT NULL) EXECUTE FUNCTION durable_hold_new_run();

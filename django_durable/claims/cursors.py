@@ -108,7 +108,7 @@ class CursorSwitch:
     def build_lag_check(self, queues: Iterable[str]) -> list[Statement]:
         """Return the queries, if any are needed, that measure how far vacuum is behind."""
         is_auto = settings().cursors == "auto" and any(map(self.is_allowed_for, queues))
-        return [("select_vacuum_lag", {})] if is_auto else []
+        return [("select_vacuum_lag", {"many": MANY_DEAD_ROWS})] if is_auto else []
 
     def with_fallback(self, queues: Sequence[str], read: Callable[[], T]) -> T:
         """Return the result of `read()`, retrying it without cursors if the server rejects their SQL."""

@@ -80,14 +80,19 @@ class PreparedStatements:
             since = self._since.get(name)
             plan = self._prepared.get(name)
             planner = sql.load_planner(name)
-            lifetime = LONG_LIFETIME if sql.PlannerSetting.LONG_LIVED in planner else LIFETIME
-            if since is None or now - since >= lifetime or (plan is not None and plan.text != text):
+            is_common = sql.PlannerSetting.LONG_LIVED in planner
+            lifetime = LONG_LIFETIME if is_common else LIFETIME
+            is_new = since is None or now - since >= lifetime or (plan is not None and plan.text != text)
+            if is_new:
                 self._since[name] = now
                 if plan is not None:
                     self._unusable.append(self._prepared.pop(name))
-            elif plan is not None:
-                texts[name] = plan.use
-            elif sql.PlannerSetting.NEVER_PREPARED not in planner:
+            # A connection that has repeated statements before will repeat a common one too. Sending that as
+            # text first would plan it twice.
+            will_repeat = not is_new or (is_common and self._is_direct)
+            if name in self._prepared:
+                texts[name] = self._prepared[name].use
+            elif will_repeat and sql.PlannerSetting.NEVER_PREPARED not in planner:
                 repeated[name] = Prepared.of(f"durable_{name}_{self._generation}", text)
         if repeated:
             texts |= self._prepare(repeated)

@@ -16,6 +16,7 @@ BENCHMARKS = (
     "children",
     "claim",
     "cost",
+    "fleet",
     "growth",
     "isolation",
     "load",
@@ -75,9 +76,9 @@ def arguments() -> argparse.Namespace:
     parser.add_argument(
         "--rows",
         type=int,
-        help="backfill, children, claim and schedules only: this size instead of the usual ones",
+        help="backfill, children, claim, fleet and schedules only: this size instead of the usual ones",
     )
-    parser.add_argument("--seconds", type=int, help="schedules only: run this long instead of a minute")
+    parser.add_argument("--seconds", type=int, help="fleet and schedules only: run this long, not a minute")
     parser.add_argument("--runs", type=int, help="admin only: beside this many runs")
     parser.add_argument("--scripted", action="store_true", help="agents only: agents of pydantic-ai")
     parser.add_argument(

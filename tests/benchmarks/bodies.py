@@ -135,3 +135,19 @@ FAN_OUTS: dict[str, Any] = {
     "result": with_result,
     "wait-first": with_wait_first,
 }
+
+
+@workflow
+def timed_job(due_at: float, seconds: float, asleep: float = 0) -> float:
+    """Keep a slot for some `seconds`, after a durable sleep if any. Return how late that began."""
+    if asleep:
+        due_at = read_clock() + asleep
+        sleep(asleep)
+    late = time.time() - due_at
+    time.sleep(seconds)
+    return late
+
+
+@step
+def read_clock() -> float:
+    return time.time()
