@@ -59,6 +59,7 @@ class QueueHints:
     limits: QueueLimits | None = None
     has_limited_keys: bool = False
     has_woken: bool | None = None  # None until the first poll; until then, every claim looks for woken runs.
+    has_many_woken: bool = False  # whether woken runs took all the slots that the last claim had for them
     wakes_in: float | None = None  # seconds until the next run may wake, as of the last poll
     served: set[str] = field(default_factory=set)  # the groups that have had a turn in this round
     has_yielded: bool = False  # whether the last claim got nothing because other workers had locked limits
@@ -377,6 +378,9 @@ class Claimer:
         if hints.has_woken is not False:
             # Suspended runs still count toward the limits that workers share, so those aren't checked again.
             self._add_woken(claim, request.slots, reader.first_rank)
+            # Counting the usage of limits reads every due run, so first see whether any slot is left.
+            if hints.has_many_woken and len(claim.fetch_woken().runs) == request.slots > 0:
+                return ClaimResult(claim.fetch_woken().runs)
         if request.waits:
             # Concurrent claims (peers) choose the same runs, so they take turns for a while after a
             # collision. This only avoids wasted work, so a claim whose wait times out goes ahead anyway.
@@ -406,6 +410,7 @@ class Claimer:
             self._add_woken(claim, request.slots, result.next_rank)
             reader.rewind()
         result.runs = runs
+        hints.has_many_woken = len(woken.runs) == slots_for_woken > 0
         if hints.has_woken and woken.left_rank is None and len(woken.runs) < slots_for_woken:
             # Slots were left over, so only a per-worker limit can still be holding back a woken run.
             has_worker_limit = hints.limits is not None and hints.limits.has_worker_limit

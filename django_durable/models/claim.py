@@ -90,7 +90,7 @@ class Claim:
         self._params = {**worker, "queue": queue, "alone": not batch}
         self._unsent: list[tuple[Statement, Rows]] = []
         self.batch_rows = self.add_all(batch)
-        self._woken: Rows | None = None
+        self._woken: list[Rows] = []  # for each call of add_woken()
 
     def add(self, statement: str, /, **params: Any) -> Rows:
         return self.add_all([(statement, self._params | params)])[0]
@@ -132,7 +132,7 @@ class Claim:
         # take_first() and take_after() then fill only the slots that are left.
         # `is_ahead` is true if the worker claims ahead, so that the runs may have to wait for a slot.
         # `cursor` and `oldest` (the lowest claim_seq in use) let the scans skip dead rows.
-        self._woken = self.add(
+        rows = self.add(
             "update_claimed_woken",
             slots=slots,
             queued_rank=queued_rank,
@@ -142,18 +142,20 @@ class Claim:
             margin=cursor.margin,
             oldest=oldest,
         )
+        self._woken.append(rows)
 
     def fetch_woken(self) -> Woken:
         """Return the result of the last `add_woken()`, first sending any buffered SQL."""
-        if self._woken is None:
+        if not self._woken:
             return Woken([])
         self.send()
-        left_rank, cursors = self._woken[0][:2]
-        return Woken(_sort_runs([row[2:] for row in self._woken]), left_rank, cursors)
+        first, last = self._woken[0], self._woken[-1]
+        # Only the first statement has seen the priorities whose runs this claim has used up.
+        return Woken(_sort_runs([row[2:] for row in last]), left_rank=last[0][0], cursors=first[0][1])
 
     def take_first(self, slots: int) -> list[Run] | None:
         """Claim and return the queue's first unlocked runs. Return None if a limit or a pause may apply."""
-        rows = self._fetch("update_claimed_from_front", slots=slots if self._woken is None else None)
+        rows = self._fetch("update_claimed_from_front", slots=None if self._woken else slots)
         return _sort_runs(rows) if rows else None
 
     def take_after(self, cursor: GroupCursor, slots: int) -> tuple[list[Run], list[Candidate]]:
@@ -162,9 +164,7 @@ class Claim:
         Return (claimed runs, all runs that were read). The caller needs the latter to advance the cursor.
         """
         position = {"rank": cursor.rank, "line": cursor.line, "most": cursor.limit}
-        rows = self._fetch(
-            "update_claimed_after_cursor", slots=slots if self._woken is None else None, **position
-        )
+        rows = self._fetch("update_claimed_after_cursor", slots=None if self._woken else slots, **position)
         rows.sort(key=itemgetter(1, 2))
         return _to_runs([row[3:] for row in rows]), [Candidate(*row[:3]) for row in rows]
 

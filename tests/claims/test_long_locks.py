@@ -9,6 +9,7 @@ from django_durable.claims.claimer import Claimer
 from django_durable.database import locks
 from django_durable.models import Limit, Queue
 from tests.factories import ExecutorFactory
+from tests.races.stage import held
 from tests.support.race import Side
 from tests.testapp.workflows import echo
 
@@ -64,3 +65,12 @@ def test_other_runs_start_while_a_limit_is_locked_and_the_lock_is_still_logged(c
     finally:
         editor.close()
     assert "Limit key 'k'" in caplog.text
+
+
+def test_short_locks_that_are_far_apart_are_not_logged(claimer, caplog, monkeypatch):
+    monkeypatch.setattr(locks, "LONG_LOCK", 60.0)  # None of the transactions gets that old.
+    echo.enqueue()
+    for _ in range(3):
+        with held("SELECT FROM durable_queue FOR UPDATE"):
+            assert claimer.claim("default", 1).found_limit_locked
+    assert not caplog.records

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 from django.db import connection
+from django.db.models import F
 
 from django_durable.database import notifications
 from django_durable.database.notifications import READY, RUNS
+from django_durable.models import WorkflowStatus
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.team import Team
 from tests.races.stage import statement_names
@@ -57,6 +61,7 @@ class Fleet:
         self.clock = clock
         self.due: dict[Member, float] = {}
         self.keeps_runs = False
+        self.moves_wake_times = False  # for tests in which the database's clock stands still too
         self.starts: list[float] = []
         self.starters: list[Member] = []
         self.polls = self.claims = self.calls = 0
@@ -89,9 +94,15 @@ class Fleet:
         end = self.clock.now + seconds
         with connection.execute_wrapper(self._count):
             while self.due[worker := min(self.due, key=self.due.get)] < end:
-                self.clock.now = self.due[worker]
+                self._advance(self.due[worker])
                 self._tick(worker)
-        self.clock.now = end
+        self._advance(end)
+
+    def _advance(self, instant: float) -> None:
+        if self.moves_wake_times:
+            passed = timedelta(seconds=instant - self.clock.now) + timedelta.resolution  # rounded up
+            WorkflowStatus.objects.exclude(wake_at=None).update(wake_at=F("wake_at") - passed)
+        self.clock.now = instant
 
     def _tick(self, worker: Member) -> None:
         before = len(worker.pool.owned)

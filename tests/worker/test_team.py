@@ -8,13 +8,16 @@ from datetime import timedelta
 from uuid import UUID
 
 import pytest
+from django.contrib.postgres.functions import TransactionNow
 from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.database import notifications
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.services.team import MAX_PAUSE
+from django_durable.worker.services.timing import SOON
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
+from tests.support.mutants import in_sql
 from tests.support.still_clock import StillClock
 from tests.worker.fleet import MODULES, Fleet
 from tests.worker.test_poller import ready
@@ -156,39 +159,18 @@ def test_a_worker_at_a_limit_of_its_own_calls_others(clock, limit):
     assert {fleet.pick_up(0.1) for _ in range(16)} == {0.0}
 
 
-class Sleepers:
-    """Runs that wake every tenth of a second. The database's clock goes on, so their times are rewritten."""
-
-    def __init__(self, fleet: Fleet, count: int) -> None:
-        self.fleet = fleet
-        self.runs = WorkflowFactory.create_batch(count, status=Status.WAITING, input="", started_at=Now())
-        self.times = [fleet.clock.now + 1 + number / 10 for number in range(count)]
-        for worker in fleet.due:
-            worker.tick = self._rewrite_before(worker.tick)
-
-    def _rewrite_before(self, tick):
-        def rewrite_and_tick():
-            waiting = WorkflowStatus.objects.filter(status=Status.WAITING)
-            now = self.fleet.clock.now
-            upcoming = [(run, at) for run, at in zip(self.runs, self.times, strict=True) if at > now - 1]
-            for run, at in upcoming[:12]:
-                # A run that is not due must not become due while the worker makes its queries.
-                seconds = at - now if at > now + 0.05 else -1
-                waiting.filter(pk=run.pk).update(wake_at=Now() + timedelta(seconds=seconds))
-            return tick()
-
-        return rewrite_and_tick
-
-
-@pytest.mark.slow
-def test_few_workers_poll_for_each_run_that_wakes(clock):
+def test_few_workers_poll_for_each_run_that_wakes(clock, monkeypatch):
+    for statement in ("select_queue_work", "update_claimed_woken"):
+        in_sql(statement, "statement_timestamp()", "transaction_timestamp()")(monkeypatch)
     fleet = Fleet(clock, LARGE)
-    sleepers = Sleepers(fleet, 40)
-    WorkflowStatus.objects.update(wake_at=Now() + timedelta(hours=1))
+    wake_times = [clock.now + number / 10 for number in range(1, 41)]
+    for instant in wake_times:
+        wake_at = TransactionNow() + timedelta(seconds=instant - clock.now)
+        WorkflowFactory.create(status=Status.WAITING, wake_at=wake_at, input="", started_at=Now())
+    fleet.moves_wake_times = True
     fleet.notify(None, LARGE)
-    fleet.run_for(2.0)
+    fleet.run_for(1.05)
     fleet.polls = 0
     fleet.run_for(3.0)
-    assert len(fleet.starts) == 40
-    assert max(start - due for start, due in zip(fleet.starts, sleepers.times, strict=True)) < 0.05
+    assert max(start - due for start, due in zip(fleet.starts, wake_times, strict=True)) <= SOON
     assert fleet.polls < 30 * 4

@@ -27,6 +27,9 @@ WITH RECURSIVE allowed AS MATERIALIZED (
     FROM allowed, (SELECT coalesce(sum(own.running), 0)::bigint AS running FROM own) AS own
 ), cursors AS MATERIALIZED (
     SELECT * FROM json_to_recordset(%(cursors)s::text::json) AS given (rank int, wake_at timestamptz, claim_seq bigint)
+), others AS MATERIALIZED (
+    -- The cursor of the impossible rank -32769 applies to all ranks that have none.
+    SELECT coalesce(max(cursors.wake_at), '-infinity') AS wake_at FROM cursors WHERE cursors.rank = -32769
 ), ranks AS (
     -- Walk through the ranks. One that has a cursor is not searched for, because it may begin with many dead entries.
     SELECT -32769 AS rank FROM allowed
@@ -35,7 +38,7 @@ WITH RECURSIVE allowed AS MATERIALIZED (
         SELECT w.rank
         FROM durable_workflow_status AS w
         WHERE {{may_wake_here}} AND w.rank > ranks.rank AND w.rank < coalesce(known.rank, 32768)
-            AND w.wake_at >= coalesce((SELECT {{cursor_time lookback}} FROM cursors LIMIT 1), '-infinity')
+            AND w.wake_at >= (SELECT others.wake_at FROM others)
         ORDER BY w.rank, w.wake_at, w.claim_seq
         LIMIT 1
     ), known.rank)
@@ -46,13 +49,15 @@ WITH RECURSIVE allowed AS MATERIALIZED (
     SELECT ranks.rank, first.wake_at, first.claim_seq
     FROM ranks
     CROSS JOIN LATERAL (
-        SELECT ranks.rank, coalesce(max(cursors.wake_at), {{cursor_time lookback}}) AS wake_at,
-            coalesce(max(cursors.claim_seq), 0) AS claim_seq
+        SELECT ranks.rank, greatest(
+            coalesce(max(cursors.wake_at), (SELECT others.wake_at FROM others)), {{cursor_time lookback}}
+        ) AS wake_at,
+            coalesce(max(cursors.claim_seq) FILTER (WHERE cursors.wake_at >= {{cursor_time lookback}}), 0) AS claim_seq
         FROM cursors
-        WHERE cursors.rank = ranks.rank AND cursors.wake_at >= {{cursor_time lookback}}
+        WHERE cursors.rank = ranks.rank
     ) AS front
     LEFT JOIN LATERAL (SELECT w.wake_at, w.claim_seq {{due_from_front}} LIMIT 1) AS first ON true
-    WHERE ranks.rank > -32769
+    WHERE ranks.rank IS NOT NULL
 ), queued AS MATERIALIZED (
     SELECT coalesce(%(queued_rank)s::int, (
         SELECT w.rank
