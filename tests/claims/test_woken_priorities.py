@@ -50,8 +50,8 @@ def claimer() -> Claimer:
     return Claimer(ExecutorFactory.create().id, "default")
 
 
-def put_due(priority: int, **more: object) -> str:
-    due = {"status": Status.WAITING, "wake_at": Now() - timedelta(seconds=0.1)}
+def put_due(priority: int, seconds_ago: float = 0.1, **more: object) -> str:
+    due = {"status": Status.WAITING, "wake_at": Now() - timedelta(seconds=seconds_ago)}
     return WorkflowFactory.create(priority=priority, **due, **more).id
 
 
@@ -88,9 +88,13 @@ def test_the_highest_priority_goes_next_and_woken_runs_go_first_within_it(wait, 
     assert order == ["new 100", "woken 50", "woken 0", "new 0", "woken -50", "new -60"]
 
 
-def test_set_priority_moves_a_due_run_ahead(claimer):
-    put_due(0), echo.enqueue()
-    late = put_due(-50)
+@pytest.mark.parametrize("use_cursors", ["never", "always"])
+def test_set_priority_moves_a_due_run_ahead(claimer, settings, use_cursors):
+    settings.DURABLE = {"CURSORS": use_cursors}
+    late = put_due(-50, seconds_ago=60)
+    for _ in range(5):
+        put_due(0)
+    assert late not in [*take(claimer), *take(claimer)]
     control.set_priority(late, 1)
     assert take(claimer) == [late]
 

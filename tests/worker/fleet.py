@@ -61,6 +61,7 @@ class Fleet:
         self.clock = clock
         self.due: dict[Member, float] = {}
         self.keeps_runs = False
+        self.sends_calls = True  # The SQL functions don't.
         self.moves_wake_times = False  # for tests in which the database's clock stands still too
         self.starts: list[float] = []
         self.starters: list[Member] = []
@@ -83,12 +84,14 @@ class Fleet:
         subject = RUNS if queue is None else READY + queue
         call = notifications.build_params(subject, workers, may_drop_next=in_burst)["call"]
         for worker in self.due:
-            worker.listener._received += [subject, "", call]
+            worker.listener._received += [subject, "", call] if self.sends_calls else [subject, ""]
             self.due[worker] = self.clock.now
 
     def _call(self, queue: str, workers: int) -> None:
         self.calls += 1
+        sends_calls, self.sends_calls = self.sends_calls, True
         self.notify(queue, workers)
+        self.sends_calls = sends_calls
 
     def run_for(self, seconds: float) -> None:
         end = self.clock.now + seconds

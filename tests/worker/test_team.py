@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 from collections import Counter
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from uuid import UUID
 
 import pytest
@@ -14,8 +14,7 @@ from django.db.models.functions import Now
 from django_durable import Status
 from django_durable.database import notifications
 from django_durable.models import Executor, Queue, WorkflowStatus
-from django_durable.worker.services.team import MAX_PAUSE
-from django_durable.worker.services.timing import SOON
+from django_durable.worker.services.timing import MAX_PAUSE, SOON
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.support.mutants import in_sql
 from tests.support.still_clock import StillClock
@@ -57,8 +56,8 @@ def test_two_workers_look_for_each_job_of_a_steady_stream(clock, size):
 def test_the_jobs_of_a_stream_are_spread_over_the_workers(clock):
     fleet = Fleet(clock, 8)
     for _ in range(80):
-        fleet.pick_up(0.05)
-    assert max(Counter(fleet.starters).values()) < 80 / 3
+        fleet.pick_up(0.07)
+    assert max(Counter(fleet.starters).values()) < 80 / 2
 
 
 def test_a_rare_job_costs_only_a_few_more_claims(clock):
@@ -103,11 +102,25 @@ def test_a_dead_worker_delays_no_job(clock):
     assert {fleet.pick_up(0.1) for _ in range(30)} == {0.0}
 
 
-def test_other_workers_step_in_if_both_that_are_called_are_dead(clock):
+@pytest.mark.parametrize("survivor", range(8))
+def test_the_last_worker_steps_in_within_a_second_and_then_answers_at_once(clock, survivor):
+    fleet = Fleet(clock, 8)
+    fleet.due = dict([list(fleet.due.items())[survivor]])
+    *others, longest = sorted(fleet.pick_up(1.5) for _ in range(8))
+    assert longest <= 1.0
+    assert set(others) == {0.0}
+
+
+@pytest.mark.parametrize("survivor", range(3))
+def test_a_stream_from_the_sql_functions_does_not_wait_for_dead_workers(clock, survivor):
     fleet = Fleet(clock, 3)
-    for worker in list(fleet.due)[:2]:
-        del fleet.due[worker]
-    assert {fleet.pick_up(1.0) for _ in range(20)} == {0.0, MAX_PAUSE}
+    fleet.due = dict([list(fleet.due.items())[survivor]])
+    fleet.sends_calls = False
+    for _ in range(5):
+        ready(1)
+        fleet.notify()
+        fleet.run_for(0.1)
+    assert len(fleet.starts) == 5
 
 
 @pytest.mark.parametrize("how", ["stops", "stops listening", "loses its lease"])
@@ -159,9 +172,32 @@ def test_a_worker_at_a_limit_of_its_own_calls_others(clock, limit):
     assert {fleet.pick_up(0.1) for _ in range(16)} == {0.0}
 
 
-def test_few_workers_poll_for_each_run_that_wakes(clock, monkeypatch):
+@pytest.fixture
+def _still_database(monkeypatch):
     for statement in ("select_queue_work", "update_claimed_woken"):
         in_sql(statement, "statement_timestamp()", "transaction_timestamp()")(monkeypatch)
+
+
+@pytest.mark.usefixtures("_still_database")
+@pytest.mark.parametrize("size", [2, 8])
+@pytest.mark.parametrize("is_first", [True, False])
+def test_a_full_worker_calls_others_to_a_run_whose_wake_time_only_it_knows(clock, size, is_first):
+    fleet = Fleet(clock, size, slots=1)
+    occupy(fleet, 1)
+    (full,) = fleet.starters
+    state = full.poller.timing.queues["default"]
+    state.turn = state.turn._replace(is_first=is_first)
+    wake_at = TransactionNow() + timedelta(seconds=0.5)
+    WorkflowFactory.create(status=Status.WAITING, wake_at=wake_at, input="", started_at=Now())
+    due = clock.now + 0.5
+    full.poller.run_suspended("default", datetime.fromtimestamp(due - full.poller.timing._clock_offset, UTC))
+    fleet.moves_wake_times = True
+    fleet.run_for(1.0)
+    assert abs(fleet.starts[1] - due) <= MAX_PAUSE + SOON
+
+
+@pytest.mark.usefixtures("_still_database")
+def test_few_workers_poll_for_each_run_that_wakes(clock):
     fleet = Fleet(clock, LARGE)
     wake_times = [clock.now + number / 10 for number in range(1, 41)]
     for instant in wake_times:

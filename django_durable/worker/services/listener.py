@@ -218,7 +218,10 @@ class Listener(Service):
             self._unreliable_until = now + notifications.MAX_SILENCE
         turn = ALONE if subject in notifications.FOR_EVERYONE else self.team.answer(call)
         if turn is None:
-            self._check_at[subject] = now + self.team.get_backup_delay(call)
+            check_at = now + self.team.get_backup_delay(call)
+            if not call.number:  # The same workers were called last time, so this is no second chance.
+                check_at = min(check_at, self._check_at.get(subject, math.inf))
+            self._check_at[subject] = check_at
             return
         if now < self._unreliable_until:
             self._check_at[subject] = self._unreliable_until

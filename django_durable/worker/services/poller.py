@@ -176,31 +176,33 @@ class Poller:
         self.timing.record_claim(claim.claimer, claim.state, result, began)
 
     def call_others(self) -> float:
-        """Call more workers to the queues whose work this one was the first to learn of, but can't take.
+        """Call more workers to the queues that have work which this one has learned of, but can't take.
 
         Return the seconds until such a queue has to be checked again.
         """
-        led = self.timing.list_led_queues()
-        if not led or self._claimer is None or self.executor is None:
-            return math.inf
+        team = self.timing.team
         claimer = self._claimer
-        names = [state.queue.name for state in led if self._may_leave_work(state, claimer)]
+        if team.size == 1 or not team.is_listening or claimer is None or self.executor is None:
+            return math.inf
+        states = self.timing.queues
+        names = [name for name, state in states.items() if self._may_leave_work(state, claimer)]
         if names:
             found = claimer.queues_with_work(names)
             self.timing.record_poll(claimer, names, found)
-            for name in found:
-                state = self.timing.queues[name]
-                self.notifier.call(name, state.turn.called * CALL_GROWTH)
-                state.turn = state.turn._replace(is_first=False)
+            for state in map(states.__getitem__, found):
+                called = state.turn.called if state.leads(team.size) else ALONE.called
+                self.notifier.call(state.queue.name, called * CALL_GROWTH)
+                state.turn = Turn(called, is_first=False)
                 state.record_backlog()
                 self._wake_on_free_slot = True
-        # Without a free slot, nothing else would poll them.
-        full = [state for state in self.timing.list_led_queues() if not self._can_take(state)]
-        return max(min((state.next_poll_at for state in full), default=math.inf) - time.monotonic(), 0.0)
+        times = [state.get_check_time(team.size) for state in states.values() if not self._can_take(state)]
+        return max(min(times, default=math.inf) - time.monotonic(), 0.0)
 
     def _may_leave_work(self, state: QueueState, claimer: Claimer) -> bool:
-        is_unpolled = not self._can_take(state) and state.next_poll_at <= time.monotonic()
-        return is_unpolled or state.readiness.has_backlog or state.is_at_worker_limit(claimer)
+        size = self.timing.team.size
+        if state.leads(size) and (state.readiness.has_backlog or state.is_at_worker_limit(claimer)):
+            return True
+        return state.get_check_time(size) <= time.monotonic() and not self._can_take(state)
 
     def _can_take(self, state: QueueState) -> bool:
         return self.slots.capacity(state.queue.name) > 0 and self._may_claim

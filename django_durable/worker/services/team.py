@@ -2,7 +2,7 @@
 
 Every worker receives every notification. Workers that can do the same work form a *team*, and each
 notification has a random number that puts the team in an order. The first two workers answer it. A few more
-follow at doubling delays, unless another notification about that subject arrives first. If the first worker
+follow within a second, unless another notification about that subject arrives first. If the first worker
 finds more than it can take, it calls four times as many. See "Who looks for work" in docs/claim.md.
 """
 
@@ -16,14 +16,13 @@ from collections.abc import Callable
 from typing import NamedTuple
 from uuid import UUID
 
-from django_durable.core.retry import Backoff
 from django_durable.database.notifications import FIRST_CALLED, WORKERS, Call, notify_workers
 from django_durable.models import Executor
 from django_durable.worker.services.base import Service, vary
 
 LISTENING_INTERVAL = 10.0  # seconds between polls while notifications are being received
 MAX_PAUSE = 0.25  # seconds; the longest that a worker waits when it has reason to expect work
-BACKUP_DELAYS = Backoff(MAX_PAUSE, LISTENING_INTERVAL)
+BACKUP_DELAYS = (0.25, 0.5, 0.75, 1.0, 1.0, 1.0)  # seconds, for the workers next after those who are called
 CALL_GROWTH = 4  # Each call is for this many times more workers than the last.
 EXTRA_ANSWERS = 4  # how many notifications a worker answers out of turn when free slots seem to be scarce
 PRIME = 2**61 - 1
@@ -32,11 +31,11 @@ PRIME = 2**61 - 1
 class Turn(NamedTuple):
     """A worker's part in answering a notification."""
 
-    called: int = FIRST_CALLED  # how many workers of the team are answering it
-    is_first: bool = True  # whether this one has to call more of them if it can't take all the work
+    called: int  # how many workers of the team are answering it
+    is_first: bool  # whether this one has to call more of them if it can't take all the work
 
 
-ALONE = Turn()
+ALONE = Turn(1, is_first=True)  # for work that the others may not know of
 
 
 class Team(Service):
@@ -77,23 +76,22 @@ class Team(Service):
     def answer(self, call: Call) -> Turn | None:
         """Return this worker's part in answering a notification now, or None if that is left to others."""
         position = self._get_position(call)
+        self._was_out_of_turn = position >= FIRST_CALLED
         if position >= call.workers:
             if not (self._extra_answers and self.has_free_slot()):
                 return None
             self._extra_answers -= 1
-        self._was_out_of_turn = position >= FIRST_CALLED
         return Turn(call.workers, is_first=position == 0)
 
     def get_backup_delay(self, call: Call) -> float:
         """Return the seconds after which to answer a notification in case those who were called are dead."""
-        # The delay doubles with each position, until the regular poll would come first.
-        delay = BACKUP_DELAYS.delay(self._get_position(call) - call.workers + 1)
-        return delay if delay < LISTENING_INTERVAL else math.inf
+        after_called = self._get_position(call) - call.workers
+        return BACKUP_DELAYS[after_called] if 0 <= after_called < len(BACKUP_DELAYS) else math.inf
 
     def record_claim(self, *, fills_slots: bool) -> None:
         """Note that this worker has claimed runs."""
-        # If it is full now, or has got runs that were meant for others, then few workers may have free slots.
-        # It saves the time of a call if those few answer without waiting for their turn.
+        # If it is full now, or has got runs that were meant for others, then many others may be full or dead.
+        # It saves time if the few that aren't answer without waiting for their turn.
         if fills_slots or self._was_out_of_turn:
             self._extra_answers = EXTRA_ANSWERS
 
@@ -125,6 +123,7 @@ class Team(Service):
             executors.filter(pk=executor).update(team=name)
             if self._others:
                 notify_workers(self.using, WORKERS)
+                notify_workers(self.using)  # They may not know of the timers that this worker was watching.
             self._executor = executor
             self._name = name
         others = (

@@ -18,6 +18,7 @@ from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.cursors import COMMIT_MARGIN
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
+from django_durable.database.notifications import FIRST_CALLED
 from django_durable.exceptions.messages import closest, did_you_mean
 from django_durable.models import Queue
 from django_durable.models.pause import extract_pauses, list_paused_names, select_pauses
@@ -224,7 +225,22 @@ class QueueState:
 
     @property
     def next_poll_at(self) -> float:
-        return min(self._poll_at, max(self._timer_at, self._rests_until))
+        return min(self._poll_at, self._timer_poll_at)
+
+    @property
+    def _timer_poll_at(self) -> float:
+        return max(self._timer_at, self._rests_until)
+
+    def get_check_time(self, team_size: int) -> float:
+        """Return when to poll on behalf of the team, if this worker has no free slot by then."""
+        if self.leads(team_size):
+            return self.next_poll_at
+        # It may be the only one that knows of the timer. A slot that is freed in time saves the call.
+        return self._timer_poll_at + MAX_PAUSE
+
+    def leads(self, team_size: int) -> bool:
+        """Return whether this worker has to call others if it can't take all of the queue's work."""
+        return self.turn.is_first and self.turn.called < team_size
 
     def poll_by(self, instant: float) -> None:
         self._poll_at = min(self._poll_at, instant)
@@ -232,6 +248,11 @@ class QueueState:
     def add_timer(self, instant: float) -> None:
         """Like `poll_by()`, for a time that other workers know of too, so that it may be left to them."""
         self._timer_at = min(self._timer_at, instant)
+
+    def add_own_timer(self, instant: float) -> None:
+        """Like `add_timer()`, for a run that this worker has suspended."""
+        self.add_timer(instant)
+        self._rests_until = -math.inf
 
     def joins_poll(self, now: float) -> bool:
         """Return whether to include this queue in a poll at the time `now`.
@@ -256,7 +277,7 @@ class QueueState:
 
     def record_poll(self, now: float, jitter: float, rest: float, *, has_work: bool) -> None:
         """Record a poll. If it was for a timer, ignore timers for `rest` seconds or until runs are found."""
-        was_for_timer = now >= max(self._timer_at, self._rests_until)
+        was_for_timer = now >= self._timer_poll_at
         self._rests_until = now + rest if was_for_timer else -math.inf
         self._timer_at = math.inf
         self.polled_at = now
@@ -377,7 +398,7 @@ class PollTiming:
             queue, turn = self.notified.popitem()
             instant = self._idle_until
             # Another worker calls for runs of any kind. Those that have woken are only found by a poll.
-            names_new_runs = turn.called == ALONE.called
+            names_new_runs = turn.called <= FIRST_CALLED
             for name, state in self.queues.items():
                 if queue not in (name, None):
                     continue
@@ -389,11 +410,6 @@ class PollTiming:
                 else:
                     # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
                     state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if has_backlog else instant)
-
-    def list_led_queues(self) -> list[QueueState]:
-        """Return the queues for which this worker has to call others if it can't take all their work."""
-        size = self.team.size if self.team.is_listening else 1
-        return [state for state in self.queues.values() if state.turn.is_first and state.turn.called < size]
 
     def record_poll(self, claimer: Claimer, names: list[str], found: list[str]) -> None:
         """Schedule the next poll of the queues in `names`. Those in `found` had work in this one."""
@@ -452,13 +468,13 @@ class PollTiming:
     def record_suspension(self, queue: str, until: datetime | None) -> bool:
         """Schedule a poll in time for a suspended run. Return whether the next poll is now earlier."""
         state = self.queues.get(queue)
-        instant = time.monotonic() + LEARN_WAKES
+        if state is None:
+            return False
+        planned = state.next_poll_at
+        state.poll_by(time.monotonic() + LEARN_WAKES)
         if until is not None:
-            instant = min(instant, until.timestamp() + self._clock_offset)
-        if state is not None and instant < state.next_poll_at:
-            state.poll_by(instant)
-            return True
-        return False
+            state.add_own_timer(until.timestamp() + self._clock_offset)
+        return state.next_poll_at < planned
 
     def _plan_extra_poll(self) -> bool:
         """Schedule an early poll of the idle queues if notifications may be getting lost.
