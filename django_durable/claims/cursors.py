@@ -58,6 +58,8 @@ JITTER = 0.25
 FULL_PASS_FACTOR = 30
 # A timer is noticed without a full pass if its transaction commits within this many seconds of its due time.
 COMMIT_MARGIN = 1.0
+# The first cursors of woken runs. Naming the usual rank saves the search for it, which passes dead entries.
+DEFAULT_RANK = '[{"rank": 0}]'
 LASTING_ERRORS = frozenset({ErrorKind.BAD_STATEMENT, ErrorKind.BAD_VALUE})
 
 T = TypeVar("T")
@@ -220,7 +222,7 @@ class WakeCursors(TimerCursors):
         lookback = self.get_lookback(queue)
         if lookback is None:
             return FROM_FRONT
-        return WakeCursor(lookback, self._by_rank.get(queue, "[]"), COMMIT_MARGIN)
+        return WakeCursor(lookback, self._by_rank.get(queue, DEFAULT_RANK), COMMIT_MARGIN)
 
     def save(self, queue: str, by_rank: str | None) -> None:
         """Remember the positions that a claim has returned. Call this after it has committed."""

@@ -75,6 +75,7 @@ class PreparedStatements:
         if self._is_direct is False or self._raw.pgconn.transaction_status == IN_ERROR:
             return texts  # A failed transaction rejects PREPARE and DEALLOCATE too.
         now = time.monotonic()
+        has_plans = bool(self._prepared)
         repeated = {}
         for name, text in texts.items():
             since = self._since.get(name)
@@ -89,7 +90,7 @@ class PreparedStatements:
                     self._unusable.append(self._prepared.pop(name))
             # A connection that has repeated statements before will repeat a common one too. Sending that as
             # text first would plan it twice.
-            will_repeat = not is_new or (is_common and self._is_direct)
+            will_repeat = not is_new or (is_common and has_plans)
             if name in self._prepared:
                 texts[name] = self._prepared[name].use
             elif will_repeat and sql.PlannerSetting.NEVER_PREPARED not in planner:

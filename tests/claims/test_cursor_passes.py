@@ -18,6 +18,7 @@ from django_durable.claims.claimer import Claimer
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
+from tests.races.stage import statement_names
 from tests.support.mutants import in_sql
 from tests.support.sent_statements import texts
 from tests.testapp.workflows import echo
@@ -136,7 +137,8 @@ def test_a_claim_reads_no_runs_of_a_queue_that_it_knows_to_be_paused():
     claimer.claim("default", 1)
     with CaptureQueriesContext(connection) as sent:
         assert claimer.claim("default", 1).runs == []
-    assert not any("w.line IS NOT NULL" in text for text in texts(sent.captured_queries))
+    names = [name for query in sent for name in statement_names(query["sql"])]
+    assert not any(name.startswith(("select_waiting", "update_claimed_from")) for name in names), names
     queue.unpause()
     assert [claimed.id for claimed in claimer.claim("default", 1).runs] == [run.id]
 

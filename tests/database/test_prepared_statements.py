@@ -75,12 +75,16 @@ class TestPlansAreKept:
         assert limits_of("none") == []
 
     def test_a_statement_is_prepared_again_after_its_plan_expires(self, clock):
-        limits_of("mail"), limits_of("mail")
+        limits_of("mail"), limits_of("mail"), limits_of("mail")
         clock[0] += LONG_LIFETIME
         limits_of("mail")
-        assert kept() == {"select_queue_limits_0": (1, 0)}  # no longer used
-        limits_of("mail")
         assert kept() == {"select_queue_limits_0": (1, 0)}
+
+    def test_a_connection_with_plans_prepares_only_a_common_statement_at_its_first_use(self, clock):
+        limits_of("mail"), limits_of("mail")
+        echo.enqueue(1)
+        statements.fetch("select_snapshot", {}, "default")
+        assert kept().keys() == {"select_queue_limits_0", "insert_run_0"}
 
     @pytest.mark.parametrize("scope", ["SESSION", "LOCAL"])
     def test_planner_settings_are_restored_after_each_statement(self, clock, scope):
@@ -179,7 +183,7 @@ class TestLostPlans:
         run(lose)
         clock[0] += age
         assert [limits_of("mail") for _ in range(4)] == [[], [], [], []]
-        assert kept() == {"select_queue_limits_1": (1 if age else 2, 0)}
+        assert kept() == {"select_queue_limits_1": (2, 0)}
 
     @pytest.mark.parametrize("age", [0, LONG_LIFETIME])
     def test_a_deallocated_statement_fails_one_transaction_and_is_then_prepared_again(self, clock, age):
@@ -220,7 +224,7 @@ class TestLostPlans:
                     statements.fetch(name, {"queue": "mail"}, "default")
             transaction.set_rollback(True)
         assert [limits_of("mail") for _ in range(3)] == [[], [], []]
-        assert kept() == {"select_queue_limits_0": (2, 0)}
+        assert kept() == {"select_queue_limits_0": (3, 0)}
 
     def test_a_prepared_statement_gets_another_name_if_its_name_is_in_use(self, clock):
         limits_of("mail")

@@ -189,7 +189,7 @@ CLAIM = {
         {
             "queues": [QUEUE, "other"],
             "from_front": ["other"],
-            "measured": [],
+            "measured": ["other"],
             "many": 500,
             "lookbacks": [1.0, 1.0],
             "horizon": 10.0,

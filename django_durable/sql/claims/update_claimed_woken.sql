@@ -29,7 +29,7 @@ WITH RECURSIVE allowed AS MATERIALIZED (
     SELECT * FROM json_to_recordset(%(cursors)s::text::json) AS given (rank int, wake_at timestamptz, claim_seq bigint)
 ), others AS MATERIALIZED (
     -- The cursor of the impossible rank -32769 applies to all ranks that have none.
-    SELECT coalesce(max(cursors.wake_at), '-infinity') AS wake_at FROM cursors WHERE cursors.rank = -32769
+    SELECT greatest(max(cursors.wake_at), {{cursor_time lookback}}) AS wake_at FROM cursors WHERE cursors.rank = -32769
 ), ranks AS (
     -- Walk through the ranks. One that has a cursor is not searched for, because it may begin with many dead entries.
     SELECT -32769 AS rank FROM allowed
