@@ -7,6 +7,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from django_durable.claims.cursors import DEFAULT_RANK
 from django_durable.core.states import sources
 
 QUEUE = "default"
@@ -137,7 +138,9 @@ CLAIM = {
     "update_adopted": Wanted({"executor": ME, "ids": IDS, "tokens": TOKENS}, 9000, walks_graves=True),
     "lock_unstarted_run": Wanted({"id": IDS[0], "even_if_overdue": True}, 50),
     "lock_run_if_free": Wanted({"id": IDS[0]}, 50),
-    "update_claimed_woken": Wanted({"slots": 20, **MINE, **COUNTED, **WOKEN, "lookback": 1.0}, sorts=True),
+    "update_claimed_woken": Wanted(
+        {"slots": 20, **MINE, **COUNTED, **WOKEN, "lookback": 1.0, "cursors": DEFAULT_RANK}, sorts=True
+    ),
     "update_claimed_planned": Wanted({"ids": IDS, **MINE, **KEYS_OF_PLAN}, 900),
     "lock_planned_runs": Wanted({"ids": IDS, **MINE}, 200),
     "select_still_waiting": Wanted({"ids": IDS, **MINE}),
