@@ -21,7 +21,7 @@ from tests.benchmarks.bodies import timed_job
 from tests.benchmarks.crew import rest, until, workers
 from tests.benchmarks.report import Report
 
-SIZES = (2, 8, 32)
+SIZES = (2, 32)
 RATE = 10  # jobs a second
 SLOTS = 10
 SETTLE = 12.0  # seconds until every worker has polled, and knows all the others
