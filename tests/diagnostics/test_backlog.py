@@ -95,7 +95,7 @@ def test_a_run_is_in_the_backlog_from_the_time_that_it_is_due(backlog, holds_slo
     job.enqueue("message")
     assert backlog() == (2, 30)
     shift(HOUR)
-    control.set_priority([receiver.id, sleeper.id], 5)
+    control.set_priority([receiver.id, sleeper.id], -5)
     assert backlog() == (4, 90)
     drain()
     assert backlog() == (0, 0)

@@ -1,5 +1,6 @@
 -- Change the priority of runs that have not ended, or replace the attributes of any runs.
--- A queued or due run arrives anew, because the cursors of its new priority may have passed its position.
+-- A queued run arrives anew, because the cursors of its new priority may have passed its position. So does a due run
+-- whose priority is raised. One whose priority is lowered keeps its age, and can wait for the next full pass.
 --   indexes    durable_workflow_status_pkey
 --   locks      the rows, which the transaction has already locked
 --   returns    the ids of the changed runs
@@ -10,7 +11,7 @@ SET priority = coalesce(%(priority)s, w.priority), attributes = coalesce(%(attri
         ELSE w.enqueued_xid
     END,
     wake_at = CASE
-        WHEN w.wake_at < statement_timestamp() AND w.priority <> %(priority)s::int THEN clock_timestamp()
+        WHEN w.wake_at < statement_timestamp() AND w.priority < %(priority)s::int THEN clock_timestamp()
         ELSE w.wake_at
     END,
     updated_at = clock_timestamp()
