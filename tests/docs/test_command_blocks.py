@@ -35,6 +35,7 @@ from django_durable.worker.supervisor import GRACE
 from example_project.database import database
 from tests.benchmarks.__main__ import arguments as benchmark_arguments
 from tests.benchmarks.data_sets import DATA_SETS
+from tests.benchmarks.fleet import LOADS as FLEET_LOADS
 from tests.benchmarks.ordinary.sides import SIDES
 from tests.benchmarks.shapes import LOADS
 from tests.docs.blocks import NOT_RUN, blocks, commands, commands_to_run
@@ -269,7 +270,8 @@ def test_the_documented_benchmark_commands_are_valid(monkeypatch):
     for words in map(words_of, commands_to_run("docs/benchmarks.md")):
         assert words[:3] == ["python", "-m", "tests.benchmarks"]
         monkeypatch.setattr(sys, "argv", words[2:])
-        assert set(benchmark_arguments().only) <= {*LOADS, *SIDES, *(data_set.name for data_set in DATA_SETS)}
+        names = {*LOADS, *FLEET_LOADS, *SIDES, *(data_set.name for data_set in DATA_SETS)}
+        assert set(benchmark_arguments().only) <= names
 
 
 def test_the_documented_simulation_commands_are_valid(monkeypatch):

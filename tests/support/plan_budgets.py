@@ -7,7 +7,6 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django_durable.claims.cursors import DEFAULT_RANK
 from django_durable.core.states import sources
 
 QUEUE = "default"
@@ -139,7 +138,7 @@ CLAIM = {
     "lock_unstarted_run": Wanted({"id": IDS[0], "even_if_overdue": True}, 50),
     "lock_run_if_free": Wanted({"id": IDS[0]}, 50),
     "update_claimed_woken": Wanted(
-        {"slots": 20, **MINE, **COUNTED, **WOKEN, "lookback": 1.0, "cursors": DEFAULT_RANK}, sorts=True
+        {"slots": 20, **MINE, **COUNTED, **WOKEN, "lookback": 1.0, "cursors": '[{"rank": 0}]'}, sorts=True
     ),
     "update_claimed_planned": Wanted({"ids": IDS, **MINE, **KEYS_OF_PLAN}, 900),
     "lock_planned_runs": Wanted({"ids": IDS, **MINE}, 200),
