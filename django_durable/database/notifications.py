@@ -26,7 +26,7 @@ RUNS = "runs"  # Runs of any queue may be able to start, or may have woken.
 TIMERS = "timers"  # A delay, a deadline or the next ordered run may be due earlier than planned.
 RUNS_AND_TIMERS = "runs and timers"
 ANYTHING = "anything"  # This includes the settings of queues.
-WORKERS = "workers"  # A worker has stopped looking for work.
+WORKERS = "workers"  # A worker has left its team: it is stopping, or has started or stopped listening.
 SUBJECTS = (RUNS, TIMERS, RUNS_AND_TIMERS, ANYTHING, WORKERS)
 FOR_EVERYONE = (ANYTHING, WORKERS)
 
