@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import hmac
 from collections.abc import Iterator
 from functools import lru_cache
-from hashlib import blake2s
 from itertools import chain
 from typing import NamedTuple
 
@@ -40,14 +40,15 @@ class OutlinedCall(NamedTuple):
         parts = list(chain.from_iterable(self.args))
         for name in sorted(self.kwargs):
             parts += [f"{name}=", *self.kwargs[name]]
-        hasher = blake2s(key=_derive_key(secret), digest_size=LENGTH // 2)
+        hasher = hmac.new(_derive_key(secret), digestmod="sha256")
         # The first half of a digest tells whether it can be compared with another. That prevents false alarms
         # after a change of SECRET_KEY, of the run's id (which may be an argument, and differs in a fork), or
-        # of the number of values that can't be compared, such as unsaved model instances.
+        # of the number of values that can't be compared, such as unsaved model instances. It also sets apart
+        # the digests of version 0.6.0, which used BLAKE2. Hosts in FIPS mode refuse that algorithm.
         hasher.update(f"{run_id} {number} {parts.count(OPAQUE)} ".encode())
-        first = hasher.hexdigest()
+        first = hasher.hexdigest()[:LENGTH]
         hasher.update("\0".join(parts).encode(errors="surrogatepass"))
-        return first + hasher.hexdigest()
+        return first + hasher.hexdigest()[:LENGTH]
 
     def iter_spellings(self, step: StepDeclaration) -> Iterator[OutlinedCall]:
         """Yield equivalent forms of this call, such as `f(1)`, `f(x=1)` and `f(1, y=2)` for `f(x, y=2)`."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import hashlib
 import json
 import linecache
 import re
@@ -20,11 +21,13 @@ import pytest
 from django.core.management import call_command
 from django.db.models import TextChoices
 from django.test import override_settings
+from django.utils.crypto import salted_hmac
 from django.utils.functional import SimpleLazyObject, lazy
 
 from django_durable import arecv, control, now, recv, retrieve, send, step, workflow, workflow_id
 from django_durable.models import StepOutput
 from django_durable.testing import drain
+from django_durable.workflows.replay import digests
 from tests.support.declarations import undeclare
 from tests.testapp.models import Customer
 from tests.testapp.workflows import echo
@@ -270,6 +273,17 @@ def test_argument_hashes_are_not_stored_or_compared_without_a_secret_key(finish)
         run = begin(lambda: mail(1))
     assert not StepOutput.objects.exclude(digest=None).exists()
     assert not finish(run, lambda: mail(2))
+
+
+def test_the_argument_hashes_of_version_0_6_cause_no_warning(finish):
+    run = begin(lambda: mail(1))
+    outlined = digests.OutlinedCall.of(((1,), {}))
+    key = salted_hmac(digests.SALT, "", algorithm="sha256").digest()
+    hasher = hashlib.blake2s(f"{run.id} 1 0 ".encode(), key=key, digest_size=4)
+    first = hasher.hexdigest()
+    hasher.update("\0".join(outlined.args[0]).encode())
+    assert StepOutput.objects.filter(name=mail.name, step=1).update(digest=first + hasher.hexdigest()) == 1
+    assert not finish(run)
 
 
 def test_argument_hashes_differ_between_runs_and_steps_even_if_the_arguments_are_equal():
