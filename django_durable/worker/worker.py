@@ -401,6 +401,7 @@ class Burst:
         self._timer_poll: int | None = None
         self._queue_poll: int | None = None
         self._claimed = 0  # the number of claimed runs when they were requested
+        self._idle_since = math.inf
 
     def check(self) -> bool:
         """Return whether a worker with `--burst` has run out of work. Call this repeatedly."""
@@ -417,7 +418,10 @@ class Burst:
             # Maintenance may enqueue runs, so let it finish before polling all queues.
             if self._timer_poll is None:
                 self._timer_poll = timer.request_poll() if threads.options.maintains else 0
-            if timer.last_idle_poll >= self._timer_poll:
+                self._idle_since = time.monotonic()
+                threads.served_queues.wake_by(self._idle_since)  # The last run may have created a queue.
+            has_all_queues = threads.served_queues.current_at >= self._idle_since
+            if has_all_queues and timer.last_idle_poll >= self._timer_poll:
                 self._queue_poll = threads.poller.poll_all()
         elif last_poll.number >= self._queue_poll:
             self._forget_polls()

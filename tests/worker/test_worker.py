@@ -17,7 +17,7 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection
 
-from django_durable import Status, asleep, workflow
+from django_durable import Status, asleep, step, workflow
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.options import WorkerOptions
@@ -86,6 +86,16 @@ def test_a_burst_worker_executes_the_runs_that_its_runs_enqueue():
     burst()
     assert first.status == Status.SUCCESS
     assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 6
+
+
+def test_a_burst_worker_serves_a_queue_that_its_last_run_has_created():
+    @workflow(name="test.burst.branch")
+    def branch() -> None:
+        echo.using(queue=step(name="create")(lambda: QueueFactory().name)()).enqueue(1)
+
+    branch.enqueue()
+    burst()
+    assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 2
 
 
 def test_a_burst_worker_polls_again_before_exiting_if_a_run_ended_during_its_last_poll():

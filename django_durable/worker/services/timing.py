@@ -133,6 +133,7 @@ class ServedQueues(Service):
         self.queues: dict[str, ServedQueue] = {}
         self.paused_names: tuple[str, ...] = ()
         self.is_read = False
+        self.current_at = math.inf  # when the last successful read began. No poll precedes the first.
         self._read_at = -math.inf
         self._missing: set[str] = set()
         self._slow: set[str] = set()
@@ -160,6 +161,7 @@ class ServedQueues(Service):
             self.queues = queues
             self.is_read = True
             self.on_change()
+        self.current_at = self._read_at
         interval = LISTENING_INTERVAL if self.listener.is_listening else REREAD_INTERVAL
         return min([interval, *(pause.seconds_left for pause in pauses)])
 
