@@ -115,6 +115,23 @@ def continue_trace(carrier: dict[str, str]) -> None:
         context.attach(propagate.extract(carrier))
 
 
+def renew_sentry_transport() -> None:
+    """In a forked process, give Sentry's client a new queue and new connections for sending events.
+
+    If the parent has sent anything, the inherited queue wakes a thread that no longer exists instead of
+    sending the first event. The parent's unsent events and its open connection would be shared too.
+    """
+    get_client = getattr(sys.modules.get("sentry_sdk"), "get_client", None)
+    client = None if get_client is None else get_client()
+    if client is None or client.transport is None:
+        return
+    transport = sys.modules["sentry_sdk.transport"].make_transport(client.options)
+    if type(transport) is type(client.transport):  # Otherwise, the project has replaced it.
+        client.transport = transport
+        if client.monitor is not None:
+            client.monitor.transport = transport
+
+
 def flush_telemetry() -> None:
     """Send the events, spans and metrics that are still buffered."""
     if sentry := sys.modules.get("sentry_sdk"):

@@ -15,7 +15,7 @@ from typing import NoReturn
 
 from django_durable.core.os_signals import fork_signals
 from django_durable.database.connections import close_before_fork
-from django_durable.instrumentation import flush_telemetry
+from django_durable.instrumentation import flush_telemetry, renew_sentry_transport
 from django_durable.registry import isolated_steps
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.signals import StopRequests
@@ -94,6 +94,7 @@ def _run_child(function: Callable[[], object], stdin: int) -> NoReturn:
     try:
         os.dup2(stdin, 0)
         os.close(stdin)
+        renew_sentry_transport()
         function()
         code = 0
     except SystemExit as ended:

@@ -6,7 +6,7 @@ import gzip
 import json
 import socket
 import threading
-from http.server import BaseHTTPRequestHandler, HTTPServer
+from http.server import BaseHTTPRequestHandler, HTTPServer, ThreadingHTTPServer
 
 import pytest
 
@@ -124,6 +124,95 @@ def test_sentry_events_and_spans_from_steps_and_runs_arrive_once(project, events
         for name in ("run invoice", "step render", "load fonts")
     )
     assert child["parent_id"] == parent["context"]["span_id"]
+
+
+@pytest.mark.parametrize("has_reported", [False, True], ids=["quiet start", "error while loading"])
+@pytest.mark.parametrize("options", [[], ["--preload"]], ids=["one process", "preloaded"])
+def test_sentry_gets_the_first_error_of_each_process_while_it_is_still_running(
+    project, events, options, has_reported
+):
+    project.write("settings.py", TELEMETRY)
+    project.write(
+        "app/workflows.py",
+        f"""
+        import logging, sys, time
+
+        from django_durable import step, workflow
+
+        if {has_reported} and "run_queues" in sys.argv:
+            logging.getLogger("shop").error("loading")
+            time.sleep(0.2)  # Sentry's thread is now waiting for the next event.
+
+        def fail(place):
+            logging.getLogger("shop").error(place)
+            time.sleep(600)
+
+        @step(isolated=True)
+        def new():
+            fail("new process")
+
+        @step(isolated="reuse")
+        def reused():
+            fail("reused process")
+
+        @workflow
+        def job(place):
+            dict(new=new, reused=reused, thread=lambda: fail("thread"))[place]()
+        """,
+    )
+    enqueue(project, "[job.enqueue(place) for place in ('new', 'reused', 'thread')]")
+    expected = ["loading"] * has_reported + ["new process", "reused process", "thread"]
+
+    worker = project.worker(*options)
+    worker.until(lambda: len(events) >= len(expected), seconds=60)
+    assert "while it loads" not in worker.output  # Sentry starts its threads again after a fork.
+    assert sorted(each["logentry"]["message"] for each in events) == expected
+
+
+def test_isolated_steps_do_not_share_a_connection_to_the_collector_of_their_spans(project):
+    clients = []
+
+    class Handler(BaseHTTPRequestHandler):
+        protocol_version = "HTTP/1.1"  # The exporter keeps its connection.
+
+        def do_POST(self):
+            if b"resize" in self.rfile.read(int(self.headers["Content-Length"])):
+                clients.append(self.client_address)
+            self.send_response(200)
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        project.write(
+            "app/workflows.py",
+            f"""
+            from opentelemetry import trace
+            from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
+            from opentelemetry.sdk.trace import TracerProvider
+            from opentelemetry.sdk.trace.export import BatchSpanProcessor
+
+            from django_durable import step, workflow
+
+            exporter = OTLPSpanExporter("http://127.0.0.1:{server.server_port}/v1/traces")
+            trace.set_tracer_provider(provider := TracerProvider())
+            provider.add_span_processor(BatchSpanProcessor(exporter, schedule_delay_millis=600_000))
+            trace.get_tracer("shop").start_span("load").end()
+
+            @step(isolated=True)
+            def work():
+                trace.get_tracer("shop").start_span("resize").end()
+
+            @workflow
+            def album():
+                for _ in range(3):
+                    work()
+            """,
+        )
+        enqueue(project, "album.enqueue()")
+        project.manage("run_queues", "--burst")
+        server.shutdown()
+    assert len(clients) == len(set(clients)) == 3
 
 
 def test_isolated_steps_share_no_connection_that_an_app_opened_at_startup(project, postgres):

@@ -304,3 +304,54 @@ def test_a_worker_exports_custom_metrics_for_all_processes_but_run_metrics_only_
     assert [read(port, b"orders_total") for port in ports] == [3, 3]
     assert read(ports[0], b"python_info") == 1
     assert read(ports[0], (b"orders", b"python_info"), "?name[]=orders_total") == 3
+
+
+QUEUED_LOG = """
+import queue
+from logging import FileHandler, handlers
+
+from django_durable.signals import process_started
+
+listener = handlers.QueueListener(queue.Queue(), FileHandler("queue.log"))
+logging.getLogger("shop").addHandler(handlers.QueueHandler(listener.queue))
+
+def work():
+    logging.getLogger("shop").error("declined")
+"""
+
+
+def test_preload_warns_that_its_workers_lack_the_thread_of_a_queued_log(project):
+    project.write("app/workflows.py", QUEUED_LOG + "listener.start()")
+    output = project.manage("run_queues", "--burst", "--preload")
+    assert "QueueListener" in output
+    assert "process_started" in output
+    assert "QueueListener" not in project.manage("run_queues", "--burst")
+
+
+def test_a_preloaded_worker_writes_a_queued_log_whose_listener_starts_with_the_process(project, enqueue):
+    project.write("app/workflows.py", QUEUED_LOG)
+    project.write("app/workflows.py", "process_started.connect(lambda **_: listener.start(), weak=False)")
+    enqueue()
+    worker = project.worker("--preload")
+    log = project.folder / "queue.log"
+    assert worker.until(lambda: log.exists() and log.read_text()) == "declined\n"
+    assert "QueueListener" not in worker.output
+
+
+def test_a_worker_needs_no_hash_function_that_a_host_in_fips_mode_refuses(project, enqueue):
+    project.write(
+        "settings.py",
+        """
+        import hashlib
+
+        def refuse(*args, usedforsecurity=True, md5=hashlib.md5):
+            if usedforsecurity:
+                raise ValueError("[digital envelope routines] unsupported")
+            return md5(*args, usedforsecurity=False)
+
+        hashlib.md5 = refuse
+        del hashlib.blake2b, hashlib.blake2s
+        """,
+    )
+    enqueue()
+    assert "succeeded" in project.manage("run_queues", "--burst")

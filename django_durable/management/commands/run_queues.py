@@ -171,7 +171,7 @@ class Command(BaseCommand):
         if options["preload"]:
             if not fork_server.is_supported():
                 raise CommandError("--preload requires a POSIX system, such as Linux or macOS.")
-            fork_server.prepare_for_forks(["django_durable.worker.worker"])
+            fork_server.prepare_for_forks(["django_durable.worker.worker"], for_workers=True)
         parsed = _parse_options(options)
         if forks.expects_isolated_code(parsed):
             fork_server.warn_on_macos()

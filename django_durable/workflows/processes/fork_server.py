@@ -26,6 +26,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import cache, partial
 from importlib import import_module
+from types import FrameType
 from typing import Any, NoReturn
 
 import django
@@ -37,7 +38,6 @@ from django_durable import compat, discovery
 from django_durable.core.command_line import find_main_module
 from django_durable.core.os_signals import STOP_SIGNALS
 from django_durable.database.connections import close_before_fork
-from django_durable.instrumentation import flush_telemetry
 from django_durable.workflows.processes.supervision import fork_process, supervise
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 
@@ -52,8 +52,8 @@ UNGUARDED = (
 )
 PRELOADED = ("django_durable.runs.", "django_durable.tasks.", "django_durable.workflows.")
 FORK_SAFE_THREADS = ("sentry", "otel", "durable-signals")  # These are started again after a fork.
-# Task processes don't need these threads: the worker answers on its ports, and emits their log records.
-FORK_SAFE_LOOPS = ("BaseServer.serve_forever", "QueueListener._monitor")
+SERVER_LOOP = "BaseServer.serve_forever"  # No fork needs its thread, because the parent answers on the port.
+LOG_LOOP = "QueueListener._monitor"  # Task processes don't need its thread, because the worker logs for them.
 LOAD_TIMEOUT = 60.0  # seconds after which a worker starts although its fork server is still loading
 UNSAFE_ON_MACOS = (
     "Isolated code runs in forked processes, which can crash in the system libraries of macOS. Start the "
@@ -75,17 +75,27 @@ def is_supported() -> bool:
     return all(hasattr(os, name) for name in ("fork", "setsid", "killpg"))
 
 
-def list_lost_threads() -> list[str]:
-    """Return the names of the threads that a forked process would lack, but might need."""
+def list_lost_threads(*, for_workers: bool = False) -> list[str]:
+    """Return the names of the threads that a forked task process or worker would lack, but might need."""
     frames = compat.get_thread_frames()
     names = []
     for thread in threading.enumerate():
         if thread is threading.current_thread() or thread.name.lower().startswith(FORK_SAFE_THREADS):
             continue
-        stack = compat.walk_stack(frames.get(thread.ident or 0))
-        if not any(frame.f_code.co_qualname in FORK_SAFE_LOOPS for frame in stack):
+        stack = list(compat.walk_stack(frames.get(thread.ident or 0)))
+        functions = {frame.f_code.co_qualname for frame in stack}
+        if LOG_LOOP in functions:
+            if for_workers:
+                names.append("the QueueListener that writes the log")
+        elif SERVER_LOOP not in functions and not _belongs_to_sentry(stack):
             names.append(thread.name)
     return names
+
+
+def _belongs_to_sentry(stack: list[FrameType]) -> bool:
+    """Return whether this is the stack of one of Sentry's own threads, some of which have no name."""
+    modules = [name for name in map(compat.get_module_name, stack) if not name.endswith("threading")]
+    return bool(modules) and modules[-1].startswith("sentry_sdk.")
 
 
 @cache
@@ -274,17 +284,16 @@ def _open_socket(descriptor: int) -> socket.socket:
     return opened
 
 
-def prepare_for_forks(modules: list[str]) -> None:
+def prepare_for_forks(modules: list[str], *, for_workers: bool = False) -> None:
     """Load the project and these modules, and close what forked processes must not share."""
     _warm_up(modules)
     # An app may have connected in ready(), and all processes would share that socket.
     caches.close_all()
     close_before_fork()
-    flush_telemetry()  # Otherwise, each process would send its copy of the buffers.
     for stream in (sys.stdout, sys.stderr):
         if hasattr(stream, "reconfigure"):
             stream.reconfigure(line_buffering=True)  # A process may be killed at any moment.
-    if lost := list_lost_threads():
+    if lost := list_lost_threads(for_workers=for_workers):
         logger.warning(LOST_THREADS, ", ".join(lost), extra={"event": "threads_not_forked"})
 
 

@@ -20,6 +20,7 @@ from functools import partial
 from typing import NamedTuple
 
 from django_durable.core.os_signals import STOP_SIGNALS
+from django_durable.instrumentation import renew_sentry_transport
 from django_durable.workflows.processes.channel import Inbox
 from django_durable.workflows.processes.process import main
 from django_durable.workflows.processes.process_tree import list_children, list_descendants, measure_memory
@@ -49,6 +50,7 @@ def fork_process(function: Callable[[], None], *, closing: socket.socket) -> int
     try:
         closing.close()
         os.setsid()
+        renew_sentry_transport()
         function()
     except BaseException:
         traceback.print_exc()
