@@ -15,6 +15,7 @@ from django.utils.module_loading import import_string
 from django_durable import compat
 from django_durable.conf import Settings, is_eager_configured, settings
 from django_durable.database import routing
+from django_durable.database.schemas import is_tenant_app
 from django_durable.models import DEFAULT_QUEUE, Queue
 from django_durable.models.sync import declared_queues, find_queue_mismatches
 from django_durable.payloads import serializer
@@ -205,6 +206,27 @@ def check_cachalot(**_: Any) -> list[CheckMessage]:
             "django-cachalot caches the tables of django_durable, so finished runs may look unfinished.",
             hint=f"Add {labels} to CACHALOT_UNCACHABLE_APPS.",
             id="durable.W009",
+        )
+    ]
+
+
+@register(TAG)
+def check_content_types(**_: Any) -> list[CheckMessage]:
+    """Warn if each tenant of django-tenants has its own content types (W010).
+
+    Django caches them for the whole process, and django-tenants only clears that cache at each switch.
+    """
+    is_needed = apps.is_installed("django_tenants") and apps.is_installed("django.contrib.contenttypes")
+    if not (is_needed and is_tenant_app("contenttypes")) or _is_switched_off():
+        return []
+    return [
+        Warning(
+            "Each tenant has its own table of content types, but Django caches them for the whole process. "
+            "Runs that execute at the same time can get the ContentType ids of each other's tenants.",
+            hint="In a new project, list django.contrib.contenttypes only in SHARED_APPS. Otherwise, give "
+            "each run its own process, as with `run_queues --slots 1 --processes 4` or prefork tasks, and "
+            "add durable.W010 to SILENCED_SYSTEM_CHECKS. See docs/guides/context.md.",
+            id="durable.W010",
         )
     ]
 

@@ -21,7 +21,7 @@ from itertools import dropwhile, islice, pairwise
 from pathlib import Path
 from traceback import walk_tb
 from types import FrameType
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
 from django.db import connections, models, transaction
@@ -30,6 +30,8 @@ from django.db.models.deletion import Collector
 from django.db.utils import DatabaseErrorWrapper
 from django.dispatch import Signal
 from django.utils.autoreload import StatReloader
+
+R = TypeVar("R")
 
 MAX_DEPTH = 10  # how many frames or nested coroutines are inspected
 
@@ -204,9 +206,29 @@ def set_running_loop(loop: asyncio.AbstractEventLoop | None) -> None:
     asyncio._set_running_loop(loop)
 
 
+def call_despite_loop(function: Callable[[], R]) -> R:
+    """Call a function with the running event loop hidden, so that it gets the thread's own connections."""
+    loop = get_running_loop()
+    set_running_loop(None)
+    try:
+        return function()
+    finally:
+        set_running_loop(loop)
+
+
 def get_parent_executor() -> Executor | None:
     """Return the executor of the thread that is waiting for this code in `async_to_sync`, if there is one."""
     return getattr(AsyncToSync.executors, "current", None)
+
+
+def find_sync_executor() -> Executor | None:
+    """Return the executor of the calling async code's `sync_to_async` calls, or None if it has no thread."""
+    if (parent := get_parent_executor()) is not None:
+        return parent
+    context = SyncToAsync.thread_sensitive_context.get(None)
+    if context is None:
+        return get_default_sync_executor()
+    return SyncToAsync.context_to_thread_executor.get(context)
 
 
 @contextmanager

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from django_durable.compat import call_despite_loop
 from django_durable.conf import settings
 from django_durable.core.adapters import Dependents, PlainCall, adapters
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
@@ -22,6 +23,7 @@ from django_durable.database.retry import (
     transaction,
 )
 from django_durable.database.statements import fetch, text_array
+from django_durable.database.tenants import bind_request_tenants
 from django_durable.diagnostics.arguments import HIDDEN, redact_arguments
 from django_durable.discovery import task_modules
 from django_durable.payloads.redaction import redacted, redacts
@@ -42,7 +44,7 @@ from django_durable.workflows.processes.fork_server import is_supported as can_f
 from django_durable.workflows.processes.process import create_loan, is_task_process, pausing_timeouts
 from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.runtime.driver import is_draining
-from django_durable.workflows.runtime.hosting import call_despite_loop, call_on_thread, call_package_code
+from django_durable.workflows.runtime.hosting import call_on_thread, call_package_code
 from django_durable.workflows.steps.self_recording import (
     RETRIED_ERROR,
     OwnCheckpoint,
@@ -64,6 +66,7 @@ __all__ = [
     "Prefork",
     "Recycling",
     "adapters",
+    "bind_request_tenants",
     "call_despite_loop",
     "call_on_thread",
     "call_package_code",

@@ -5,28 +5,35 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from django_tenants.utils import get_public_schema_name, schema_context
+from django_tenants.utils import schema_context, tenant_context
 
-from django_durable.database.schemas import get_tenant_connection, required_schema
+from django_durable.database.schemas import get_tenant_connection, is_public, load_tenant, run_tenant
 
 __all__ = ["TenantContext"]
 
 
 class TenantContext:
-    """Executes each run in the schema in which it was enqueued. List it in DURABLE["CONTEXT"].
+    """Executes each run with the tenant that was active when it was enqueued. List it in DURABLE["CONTEXT"].
 
-    A run whose schema has been dropped or renamed fails with TenantNotFound.
+    As in a request, `connection.tenant` is the tenant's row. A run whose schema has been dropped or renamed
+    fails with TenantNotFound.
     """
+
+    activates_tenant = True  # An async run loads the row before it enters this hook on the event loop.
 
     def capture(self) -> str:
         return str(get_tenant_connection().schema_name)
 
     @contextmanager
     def restored(self, value: str) -> Iterator[None]:
-        # A hook may be entered on an event loop, so it can't look for the schema itself.
-        token = required_schema.set(None if value == get_public_schema_name() else value)
+        tenant = run_tenant.get()
+        if is_public(value):
+            tenant = None
+        elif tenant is None or tenant.schema_name != value:
+            tenant = load_tenant(value)
+        token = run_tenant.set(tenant)
         try:
-            with schema_context(value):
+            with schema_context(value) if tenant is None else tenant_context(tenant):
                 yield
         finally:
-            required_schema.reset(token)
+            run_tenant.reset(token)

@@ -14,7 +14,7 @@ from contextvars import Context, ContextVar
 from io import StringIO
 
 import pytest
-from asgiref.sync import async_to_sync, sync_to_async
+from asgiref.sync import ThreadSensitiveContext, async_to_sync, sync_to_async
 from django.contrib.auth.models import Permission
 from django.core.management.base import BaseCommand
 from django.db import ProgrammingError, connection, connections, transaction
@@ -411,3 +411,24 @@ def test_iter_cascade_lists_the_rows_that_a_delete_would_remove_without_deleting
     cascade = set(compat.iter_cascade(order.customer, "default"))
     assert cascade == {(Customer, order.customer_id), (Order, order.pk)}
     assert Order.objects.exists()
+
+
+def test_a_function_can_be_called_as_if_no_event_loop_were_running():
+    async def main():
+        return compat.call_despite_loop(compat.get_running_loop), compat.get_running_loop() is not None
+
+    assert asyncio.run(main()) == (None, True)
+
+
+def test_the_executor_of_sync_to_async_can_be_found_in_each_kind_of_async_code():
+    async def is_found():
+        name = await get_thread_name()
+        return compat.find_sync_executor().submit(get_thread_name.func).result(60) == name
+
+    async def serve_request():
+        async with ThreadSensitiveContext():
+            return compat.find_sync_executor() is None and await is_found()
+
+    assert async_to_sync(is_found)()
+    assert asyncio.run(is_found())
+    assert asyncio.run(serve_request())

@@ -187,7 +187,7 @@ class _KeptConnection:
 
     def _reset_session(self, session: Session) -> None:
         had_custom_set_up = session.has_custom_set_up
-        is_reusable = session.reset()
+        is_reusable = self._undo_changes(session)
         if session.is_shared:  # The project's other clients rely on the receivers' settings too.
             wants_set_up = not session.is_changed_permanently and not self.connection.connection.closed
         else:
@@ -196,6 +196,16 @@ class _KeptConnection:
             self._repeat_set_up(session)
         if not is_reusable:
             discard(self.connection)
+
+    def _undo_changes(self, session: Session) -> bool:
+        """Reset the session, and return whether it can be reused."""
+        was_used = session.activity.is_used
+        is_reusable = session.reset()
+        if was_used and self.connection.connection.pgconn.transaction_status == IDLE:
+            # This sends nothing. It makes a backend that remembers its settings send them again.
+            self.connection.rollback()
+            _forget_search_path(self.connection)  # Older versions of django-tenants ignore the rollback.
+        return is_reusable
 
     def _ensure_set_up(self, ensure_connection: Callable[[], None]) -> None:
         ensure_connection()
@@ -207,7 +217,7 @@ class _KeptConnection:
         self.needs_set_up = False
         is_reusable = True
         if session.has_custom_set_up:  # The receivers were called already, outside this run's context.
-            is_reusable = session.reset()
+            is_reusable = self._undo_changes(session)
         if is_reusable:
             self._repeat_set_up(session)
         else:
@@ -316,6 +326,12 @@ def has_tenants(connection: object) -> bool:
     return hasattr(connection, "set_tenant")
 
 
+def _forget_search_path(connection: Any) -> None:
+    """Make django-tenants set the search path before the next query, even with TENANT_LIMIT_SET_CALLS."""
+    if has_tenants(connection):
+        connection.search_path_set_schemas = None
+
+
 def _is_ended_by_server(connection: BaseDatabaseWrapper) -> bool:
     """Return whether the server has closed this idle connection, without blocking or sending anything."""
     if connection.vendor == "postgresql":
@@ -350,6 +366,7 @@ def _forget_in_fork() -> None:
         if kept.is_spare and not kept.is_pooled:
             _inherited.append(kept.connection.connection)
             kept.connection.connection = None
+            _forget_search_path(kept.connection)
 
 
 if hasattr(os, "register_at_fork"):
@@ -462,8 +479,13 @@ def own_statements(connection: BaseDatabaseWrapper) -> AbstractContextManager[No
 def _use_session(kept: _KeptConnection) -> Iterator[None]:
     kept.connection.ensure_connection()
     assert kept.session is not None, "the package only uses PostgreSQL"
-    with compat.wrap_database_errors(kept.connection), kept.session.for_package():
-        yield
+    may_switch_path = kept.session.activity.may_have_other_access
+    try:
+        with compat.wrap_database_errors(kept.connection), kept.session.for_package():
+            yield
+    finally:
+        if may_switch_path:  # Switching back has undone any path that django-tenants set in the block.
+            _forget_search_path(kept.connection)
 
 
 def close_all() -> None:

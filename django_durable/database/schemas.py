@@ -1,4 +1,4 @@
-"""Keeps a deleted tenant's queries from falling through to the public schema, under django-tenants.
+"""Finds a run's tenant under django-tenants, and keeps a deleted tenant's queries out of the public schema.
 
 Both schemas are on the search path, and PostgreSQL silently skips one that doesn't exist.
 """
@@ -18,6 +18,7 @@ from django.db import DEFAULT_DB_ALIAS, connections
 
 from django_durable import compat, sql
 from django_durable.database.connections import get_driver_connection
+from django_durable.database.kept import expire_set_up
 from django_durable.database.sessions import as_string
 from django_durable.exceptions import TenantNotFound
 
@@ -25,12 +26,33 @@ READ = re.compile(r"[\s(]*SELECT\b", re.IGNORECASE)
 WRITE = re.compile(r"\b(?:INSERT|UPDATE|DELETE|MERGE|TRUNCATE)\s", re.IGNORECASE)
 IDENTIFIER = re.compile(r'"([^"\s]+)"|(\w+)')
 
-# The schema without which the current run must not begin.
-required_schema: ContextVar[str | None] = ContextVar("durable_required_schema", default=None)
+# The tenant with which the current run was enqueued, or None for the public schema.
+run_tenant: ContextVar[Any] = ContextVar("durable_run_tenant", default=None)
 
 
 def get_tenant_connection() -> Any:
     return connections[getattr(settings, "TENANT_DB_ALIAS", DEFAULT_DB_ALIAS)]
+
+
+def is_public(schema: str) -> bool:
+    return schema == getattr(settings, "PUBLIC_SCHEMA_NAME", "public")
+
+
+def load_tenant(schema: str) -> Any:
+    """Return the row of the tenant that has this schema.
+
+    If there is none, or if an event loop forbids the query, return a placeholder with only the schema's name.
+    """
+    from django_tenants.postgresql_backend.base import FakeTenant
+    from django_tenants.utils import get_public_schema_name, get_tenant_model, schema_context
+
+    if compat.get_running_loop() is not None:
+        return FakeTenant(schema)
+    with schema_context(get_public_schema_name()):
+        rows = get_tenant_model()._base_manager.using(get_tenant_connection().alias)
+        tenant = rows.filter(schema_name=schema).first()
+    expire_set_up()  # The receivers of `connection_created` may depend on the tenant.
+    return FakeTenant(schema) if tenant is None else tenant
 
 
 def check_schema(schema: str) -> None:
@@ -58,7 +80,7 @@ def _execute_in_schema(execute: Callable[..., Any], query: Any, params: Any, man
     connection = context["connection"]
     schema = connection.schema_name
     text = as_string(query, connection.connection)
-    if schema == getattr(settings, "PUBLIC_SCHEMA_NAME", "public") or not _names_tenant_table(text):
+    if is_public(schema) or not _names_tenant_table(text):
         return execute(query, params, many, context)
 
     is_write = WRITE.search(text) is not None
@@ -94,8 +116,8 @@ def _names_tenant_table(query: str) -> bool:
     return any((quoted or plain.lower()) in tables for quoted, plain in IDENTIFIER.findall(query))
 
 
-@cache
-def _get_tenant_tables() -> frozenset[str]:
+def is_tenant_app(label: str) -> bool:
+    """Return whether the tenants' schemas have their own tables for the app with this label."""
     from django_tenants.routers import TenantSyncRouter
     from django_tenants.utils import get_public_schema_name, get_tenant_types
 
@@ -103,8 +125,10 @@ def _get_tenant_tables() -> frozenset[str]:
     for tenant_type, options in get_tenant_types().items():
         if tenant_type != get_public_schema_name():
             names += options["APPS"]
-    return frozenset(
-        model._meta.db_table.strip('"')
-        for model in apps.get_models(include_auto_created=True)
-        if TenantSyncRouter().app_in_list(model._meta.app_label, names)
-    )
+    return bool(TenantSyncRouter().app_in_list(label, names))
+
+
+@cache
+def _get_tenant_tables() -> frozenset[str]:
+    models = apps.get_models(include_auto_created=True)
+    return frozenset(each._meta.db_table.strip('"') for each in models if is_tenant_app(each._meta.app_label))

@@ -15,6 +15,7 @@ from functools import cache
 from typing import Any, NamedTuple, ParamSpec, TypeVar
 
 from django.conf import settings
+from django.core.exceptions import SynchronousOnlyOperation
 from django.core.signals import setting_changed
 from django.db import connections
 from django.dispatch import receiver
@@ -22,10 +23,17 @@ from django.dispatch import receiver
 from django_durable import compat
 from django_durable.database.connections import replace_connection_object
 from django_durable.database.kept import has_tenants
-from django_durable.database.schemas import guard_queries
+from django_durable.database.schemas import guard_queries, is_public
+from django_durable.payloads.model_references import is_in_run
 
 P = ParamSpec("P")
 R = TypeVar("R")
+
+MAX_WAIT_FOR_THREAD = 5.0  # seconds. The thread may itself be waiting for the blocked event loop.
+THREAD_IS_BUSY = (
+    "The task was not sent, because its tenant is unknown while the thread for this request's synchronous "
+    "code is busy. Send it with `await sync_to_async(task.delay)()`."
+)
 
 
 class ActiveTenant(NamedTuple):
@@ -79,10 +87,35 @@ def override(tenants: Tenants) -> Iterator[None]:
 
 def bind(function: Callable[P, R]) -> Callable[P, R]:
     """Wrap a function so that it uses the currently active tenants, whichever thread calls it."""
-    if not is_installed():
-        return function
-    tenants = get_active()
+    return _bind(function, get_active()) if is_installed() else function
 
+
+def bind_request_tenants(function: Callable[P, R]) -> Callable[P, R]:
+    """Like `bind()`, but if the caller is an async view, use the tenants that the middleware activated."""
+    if not is_installed() or compat.get_running_loop() is None:
+        return function
+    return _bind(function, _find_for_async_code())
+
+
+def _find_for_async_code() -> Tenants:
+    on_loop = get_active()
+    if _includes_tenant(on_loop):
+        return on_loop
+    on_thread = compat.call_despite_loop(get_active)  # Sync code may have called asyncio.run().
+    if _includes_tenant(on_thread) or is_in_run.get() or compat.get_waiting_loop() is not None:
+        return on_thread
+    executor = compat.find_sync_executor()  # The middleware has run on its thread.
+    try:
+        return {} if executor is None else executor.submit(get_active).result(MAX_WAIT_FOR_THREAD)
+    except TimeoutError:
+        raise SynchronousOnlyOperation(THREAD_IS_BUSY) from None
+
+
+def _includes_tenant(tenants: Tenants) -> bool:
+    return not all(is_public(each.tenant.schema_name) for each in tenants.values())
+
+
+def _bind(function: Callable[P, R], tenants: Tenants) -> Callable[P, R]:
     def call(*args: P.args, **kwargs: P.kwargs) -> R:
         with override(tenants):
             return function(*args, **kwargs)

@@ -37,6 +37,7 @@ from django_durable.core.validators import is_number
 from django_durable.database import tenants
 from django_durable.database.kept import expire_set_up
 from django_durable.database.routing import DatabaseScope, require_queue_in, routed
+from django_durable.database.schemas import is_public, run_tenant
 from django_durable.database.wrappers import hiding_own_queries
 from django_durable.exceptions.messages import quoted
 from django_durable.models.workflow import WorkflowStatus
@@ -237,8 +238,13 @@ def default_context(using: str) -> Context:
     return context
 
 
-def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContextManager[None]:
-    """Return a context manager that activates a run's language, time zone and DURABLE["CONTEXT"] values."""
+def restored(
+    headers: str | dict[str, Any], workflow_id: str, tenant: Any = None
+) -> AbstractContextManager[None]:
+    """Return a context manager that activates a run's language, time zone and DURABLE["CONTEXT"] values.
+
+    `tenant` is the run's tenant, if the caller has already loaded it.
+    """
     has_defaults = _has_defaults.get()
     if has_defaults:
         # The workflow function may change the defaults and then be executed again in this context.
@@ -247,29 +253,46 @@ def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContext
         if not (may_have_locale or settings().context or tenants.is_installed()):
             return UNCHANGED
     given = json.loads(headers) if isinstance(headers, str) else headers
-    return _overridden(given, workflow_id, has_defaults=has_defaults)
+    return _overridden(given, workflow_id, tenant, has_defaults=has_defaults)
 
 
 @contextmanager
-def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) -> Iterator[None]:
+def _overridden(
+    given: dict[str, Any], workflow_id: str, tenant: Any, *, has_defaults: bool
+) -> Iterator[None]:
     with ExitStack() as stack:
         if not has_defaults or LANGUAGE_HEADER in given:
             stack.enter_context(translation.override(_load_language(given.get(LANGUAGE_HEADER))))
         if not has_defaults or TIMEZONE_HEADER in given:
             # None selects the default zone. The override also undoes any zone that the workflow activates.
             stack.enter_context(timezone.override(_load_zone(given.get(TIMEZONE_HEADER), workflow_id)))
-        paths = settings().context
         if tenants.is_installed():
             stack.enter_context(tenants.override({}))  # A run is in the public schema until a hook moves it.
-            if TENANT_HOOK in given and TENANT_HOOK not in paths:  # A deploy is switching to this hook.
-                paths = (TENANT_HOOK, *paths)
-            given = _rename_old_tenant_hook(given)
-        hooks = [path for path in paths if path in given] if given else []
+            stack.callback(run_tenant.reset, run_tenant.set(tenant))
+        hooks = _list_hooks(given)
         if hooks:
             expire_set_up()
-        for path in hooks:
-            stack.enter_context(hiding_own_queries(_load_hook(path).restored(given[path])))
+        for hook, value in hooks:
+            stack.enter_context(hiding_own_queries(hook.restored(value)))
         yield
+
+
+def read_tenant_schema(headers: str) -> str | None:
+    """Return the name of the schema that TenantContext activates for a run, or None for the public one."""
+    for hook, value in _list_hooks(json.loads(headers)) if tenants.is_installed() else ():
+        if hasattr(hook, "activates_tenant") and not is_public(value):
+            return str(value)
+    return None
+
+
+def _list_hooks(headers: dict[str, Any]) -> list[tuple[ContextHook, Any]]:
+    """Return the hooks that apply to a run, each with its stored value. The first is the outermost."""
+    paths = settings().context
+    if tenants.is_installed():
+        if TENANT_HOOK in headers and TENANT_HOOK not in paths:  # A deploy is switching to this hook.
+            paths = (TENANT_HOOK, *paths)
+        headers = _rename_old_tenant_hook(headers)
+    return [(_load_hook(path), headers[path]) for path in paths if path in headers]
 
 
 def _rename_old_tenant_hook(headers: dict[str, Any]) -> dict[str, Any]:

@@ -17,12 +17,12 @@ from functools import partial
 from typing import Any
 
 from django_durable import compat
-from django_durable.database.schemas import check_schema, required_schema
+from django_durable.database.schemas import check_schema, load_tenant, run_tenant
 from django_durable.exceptions import ArgumentMismatch, ContinuedAsNew, ControlFlow, DeadlinePassed, Suspended
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import collect_references, is_in_run
 from django_durable.registry import Call, WorkflowDeclaration
-from django_durable.runs.headers import restored
+from django_durable.runs.headers import read_tenant_schema, restored
 from django_durable.workflows.calls.handle import decode_arguments
 from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.instances.tracking import tracking_instances
@@ -84,9 +84,14 @@ class Body:
         """Call an async workflow on the running loop and return its result."""
         context = self.context
         run = self.context.run
-        with self, running_workflow(context), tracking_instances(), restored(run.headers, run.id):
+        with (
+            self,
+            running_workflow(context),
+            tracking_instances(),
+            restored(run.headers, run.id, await self._load_tenant()),
+        ):
             is_plain = serializer.is_plain_text(run.input, run.serialization)
-            may_query = not is_plain or required_schema.get() is not None
+            may_query = not is_plain or run_tenant.get() is not None
             args, kwargs = await threads.in_thread(self._decode) if may_query else self._decode()
             context.threads.add(threading.get_ident())
             threads.track_temporary_loop()
@@ -161,14 +166,18 @@ class Body:
         if ending is not error:
             raise ending from None
 
+    async def _load_tenant(self) -> Any:
+        schema = read_tenant_schema(self.context.run.headers)
+        return None if schema is None else await threads.in_thread(partial(load_tenant, schema))
+
     def _decode(self) -> Call:
         run = self.context.run
         is_plain = serializer.is_plain_text(run.input, run.serialization)
-        schema = required_schema.get()
+        tenant = run_tenant.get()
         try:
             # Undos and failure handlers may have things to clean up outside the schema.
-            if schema is not None and run.follows is None and not self.context.is_dry_run:
-                check_schema(schema)
+            if tenant is not None and run.follows is None and not self.context.is_dry_run:
+                check_schema(tenant.schema_name)
             with NO_REFERENCES if is_plain else collect_references() as references:
                 args, kwargs = decode_arguments(run.input, run.serialization, run.follows, self.context.using)
             if not self.context.is_dry_run:

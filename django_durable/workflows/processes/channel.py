@@ -137,7 +137,8 @@ class IsolatedCall(NamedTuple):
     step: StepContext
     run: Run | None
     using: str
-    tenants: Tenants
+    run_tenant: Any
+    tenants: Tenants  # those that are active at the call
     trace: dict[str, str]
     disrupted_at: float  # when the worker last lost its own connection
     connection_wanted_since: float | None  # None unless other code of the worker is waiting for one

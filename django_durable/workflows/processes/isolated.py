@@ -29,6 +29,7 @@ from django_durable.database import locks, logins, tenants
 from django_durable.database.kept import close_all, close_spare_connections, lend_connections
 from django_durable.database.losses import get_last_disruption
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES
+from django_durable.database.schemas import run_tenant
 from django_durable.database.shortages import get_oldest_request, requesting_connection
 from django_durable.instrumentation import capture_trace
 from django_durable.payloads import serializer
@@ -263,6 +264,7 @@ def _pickle_call(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) 
         step_context()._replace(limit=None),  # The timeout belongs to this process's event loop.
         None if context is None else context.run,
         using,
+        run_tenant.get(),
         tenants.get_active(),
         capture_trace(),
         get_last_disruption(using),

@@ -358,7 +358,7 @@ def _call_in_context(
             token = is_in_run.set(True)
             stack.callback(is_in_run.reset, token)
             stack.enter_context(tracking_instances())
-            stack.enter_context(restored(run.headers, run.id))
+            stack.enter_context(restored(run.headers, run.id, call.run_tenant))
         # The caller's tenant and span may differ from those with which the run began.
         tenants.activate(call.tenants)
         continue_trace(call.trace)

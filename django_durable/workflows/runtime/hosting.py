@@ -256,18 +256,8 @@ class Companion:
 def _lend_connections_until(future: Future[Any], loop: asyncio.AbstractEventLoop) -> None:
     """Until `future` is done, close this thread's connections whenever another thread needs one."""
     if not future.done() and has_open_connections():
-        call_despite_loop(lend_connections)
+        compat.call_despite_loop(lend_connections)
         loop.call_later(CHECK_INTERVAL, _lend_connections_until, future, loop)
-
-
-def call_despite_loop(function: Callable[[], R]) -> R:
-    """Call a function with the running event loop hidden, so that Django lets it close connections."""
-    loop = compat.get_running_loop()
-    compat.set_running_loop(None)
-    try:
-        return function()
-    finally:
-        compat.set_running_loop(loop)
 
 
 def call_on_thread(function: Callable[[], R]) -> R:
@@ -287,7 +277,7 @@ def call_on_thread(function: Callable[[], R]) -> R:
             done, _ = wait([future], CHECK_INTERVAL)
             if done:
                 return future.result()
-            call_despite_loop(lend_connections)
+            compat.call_despite_loop(lend_connections)
 
 
 class ClosingThreads(TrackedThreads):

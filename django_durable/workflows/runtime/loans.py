@@ -10,11 +10,11 @@ import logging
 from contextlib import ExitStack
 from typing import Protocol, runtime_checkable
 
+from django_durable.compat import call_despite_loop
 from django_durable.core.obstacles import Obstacle
 from django_durable.database import locks
 from django_durable.database.kept import close_spare_connections
 from django_durable.workflows.runtime.context import WorkflowContext
-from django_durable.workflows.runtime.hosting import call_despite_loop
 
 # How many runs may wait without a slot if they keep a process or a connection, unless there are more slots.
 MAX_COSTLY = 32

@@ -14,6 +14,7 @@ from kombu.serialization import dumps, loads
 from kombu.transport import virtual
 from kombu.transport.virtual.base import queue_declare_ok_t
 
+from django_durable import integration
 from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.context import keep_trying
 from django_durable.contrib.celery.executing import runs
@@ -65,8 +66,11 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         super().__init__(*args, **kwargs)
         self._declared: set[Any] = set()  # the app's queues whose bindings this channel has made
 
-    @allow_on_event_loop
     def basic_publish(self, message: dict[str, Any], exchange: str, routing_key: str, **_: Any) -> None:
+        publish = allow_on_event_loop(integration.bind_request_tenants(self._publish))
+        publish(message, exchange, routing_key)
+
+    def _publish(self, message: dict[str, Any], exchange: str, routing_key: str) -> None:
         if "task" in message["headers"]:
             message["properties"]["delivery_info"].update(exchange=exchange, routing_key=routing_key)
             for queue in self.find_queues(exchange, routing_key):
