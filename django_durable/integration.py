@@ -41,7 +41,12 @@ from django_durable.workflows.current_run import (
     release_if_locked_out,
 )
 from django_durable.workflows.processes.fork_server import is_supported as can_fork
-from django_durable.workflows.processes.process import create_loan, is_task_process, pausing_timeouts
+from django_durable.workflows.processes.process import (
+    create_loan,
+    is_task_process,
+    is_terminated,
+    pausing_timeouts,
+)
 from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.runtime.driver import is_draining
 from django_durable.workflows.runtime.hosting import call_on_thread, call_package_code
@@ -92,6 +97,7 @@ __all__ = [
     "is_owned",
     "is_repeated",
     "is_task_process",
+    "is_terminated",
     "is_transient",
     "mark_as_begun",
     "omitting_locale",

@@ -198,6 +198,8 @@ class StepDeclaration:
     timeout: float | None = None
     soft_timeout: float | None = None
     soft_timeout_error: type[BaseException] = SoftTimeout
+    # For Celery tasks: whether to raise SystemExit in the step's process before it is killed to stop the run.
+    may_clean_up: Callable[[], bool] | None = None
     isolated: Isolation = False
     max_memory: int | None = None
     undo: StepDeclaration | None = None

@@ -7,6 +7,9 @@ import signal
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
+from typing import Any
+
+from django_durable.core.stacks import log_stacks
 
 STOP_SIGNALS = [signal.Signals[name] for name in ("SIGTERM", "SIGINT", "SIGHUP") if hasattr(signal, name)]
 SIGNALS = [*STOP_SIGNALS, signal.SIGQUIT] if hasattr(signal, "SIGQUIT") else STOP_SIGNALS
@@ -15,7 +18,8 @@ SIGNALS = [*STOP_SIGNALS, signal.SIGQUIT] if hasattr(signal, "SIGQUIT") else STO
 class ForkSignals:
     """Resets inherited signal handlers in forked child processes, so that they can be terminated.
 
-    The handlers of a worker or a web server don't exit, so a child would survive `Pool.terminate()`.
+    The handlers of a worker or a web server don't exit, so a child would survive `Pool.terminate()`. At
+    SIGQUIT, a child logs its stacks, because an operator can't tell it from the worker's own processes.
     """
 
     def __init__(self) -> None:
@@ -49,11 +53,10 @@ class ForkSignals:
         if threading.get_ident() in self._masks:
             # Otherwise, an asyncio server would mistake the child's signals for its own.
             signal.set_wakeup_fd(-1)
+            handlers: dict[int, Any] = {signal.SIGINT: signal.default_int_handler, signal.SIGQUIT: log_stacks}
             for number in SIGNALS:
                 if callable(signal.getsignal(number)):
-                    signal.signal(
-                        number, signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL
-                    )
+                    signal.signal(number, handlers.get(number, signal.SIG_DFL))
             self._unblock()
         self._workers, self._masks = [], {}
 

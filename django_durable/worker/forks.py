@@ -54,7 +54,7 @@ def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
     # Forking is cheap, so do it even if no task is declared as isolated. A run may still be enqueued with a
     # time limit that requires a separate process.
     fork_server.prepare_for_forks([])
-    with fork_server.blocking_stop_signals():
+    with fork_server.blocking_signals():
         requests.restore()  # This stops the thread that counts signals.
         server.start_as_fork()
         requests.install()

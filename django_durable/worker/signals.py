@@ -5,7 +5,6 @@ It also defines `Wakeup`, an event that a signal handler or any thread can safel
 
 from __future__ import annotations
 
-import logging
 import math
 import signal
 import socket
@@ -13,22 +12,19 @@ import struct
 import sys
 import threading
 import time
-import traceback
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, suppress
 from types import FrameType
 from typing import NamedTuple
 
-from django_durable import compat
 from django_durable.core.os_signals import SIGNALS, STOP_SIGNALS, fork_signals
+from django_durable.core.stacks import log_stacks
 
 # Stop signals within this many seconds of the first are one request. A platform may signal every process, and
 # a wrapper such as `uv run` then forwards its own signal as well.
 SAME_REQUEST = 0.1
 SO_TIMESTAMP = 29  # Linux's socket option, which the socket module doesn't define
 TIMEVAL = struct.Struct("ll")  # seconds and microseconds
-
-logger = logging.getLogger("django_durable.worker")
 
 
 class Wakeup:
@@ -60,6 +56,7 @@ class StopRequests:
         self.wants_stop = False
         self.wants_force = False
         self.wants_stacks = False
+        self.ask_children_for_stacks: Callable[[], None] = lambda: None
         self._first_signal_at: float | None = None
         self._last_signal: int | None = None
         self._installed: ExitStack | None = None
@@ -110,7 +107,12 @@ class StopRequests:
         self.wakeup.wait(seconds)
         if self.wants_stacks:
             self.wants_stacks = False
+            self.ask_children_for_stacks()
             log_stacks()
+
+    def ask_for_stacks(self) -> None:
+        self.wants_stacks = True
+        self.wakeup.set()
 
     def stop(self) -> None:
         self.wants_stop = True
@@ -133,10 +135,9 @@ class StopRequests:
 
     def _received(self, number: int, frame: FrameType | None) -> None:
         if number in STOP_SIGNALS:
-            self.wants_stop = True
+            self.stop()
         else:
-            self.wants_stacks = True
-        self.wakeup.set()
+            self.ask_for_stacks()
 
 
 def _open_signal_sockets() -> tuple[socket.socket, socket.socket]:
@@ -169,15 +170,6 @@ def _read_signals(reader: socket.socket) -> Iterator[tuple[int, float]]:
             yield number[0], seconds + microseconds / 1_000_000
         else:
             yield number[0], time.monotonic()
-
-
-def log_stacks() -> None:
-    """Log the stack of every thread."""
-    names = {thread.ident: thread.name for thread in threading.enumerate()}
-    for ident, frame in compat.get_thread_frames().items():
-        name = names.get(ident, str(ident))
-        stack = "".join(traceback.format_stack(frame))
-        logger.warning("Thread %s:\n%s", name, stack, extra={"event": "stack", "thread_name": name})
 
 
 class ExitStatus(NamedTuple):

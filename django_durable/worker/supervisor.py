@@ -39,6 +39,7 @@ FAILED = 1  # exit code of a process that ended with an error
 # The requests that a parent writes to the standard input of its children.
 STOP = b"."
 FORCE = b"!"
+STACKS = b"?"
 STARTED = b"."  # what a child writes back once it is about to claim runs
 CHILD_ARGUMENTS = "DURABLE_CHILD_ARGUMENTS"  # an environment variable with additions to the command line
 TERMINAL = "DURABLE_TERMINAL"  # an environment variable with the descriptor of the parent's terminal
@@ -178,7 +179,7 @@ class ChildProcess:
         return self.process is None
 
     def send(self, request: bytes) -> None:
-        """Ask the child to stop gracefully (STOP) or at once (FORCE). Do nothing if it has exited."""
+        """Ask the child to stop gracefully or at once, or to log its stacks. Do nothing if it has exited."""
         if self.process is not None:
             with suppress(OSError):
                 os.write(self._pipe, request)
@@ -261,6 +262,7 @@ class ProcessSupervisor:
         self.children = [ChildProcess(command, has_terminal=has_terminal) for command in commands]
         self._numbers = {child: number for number, child in enumerate(self.children, 1)}
         self.requests = requests
+        requests.ask_children_for_stacks = partial(self._send, STACKS)
         self.shutdown_timeout = shutdown_timeout
         self.burst = burst
         self.changes = changes  # If set, a child that fails isn't replaced until the code changes.
@@ -394,7 +396,7 @@ def report_start(pipe: int) -> None:
 
 
 def watch_parent(requests: StopRequests, pipe: int, on_death: Callable[[], None]) -> None:
-    """In a child worker, start a thread that forwards the supervisor's stop requests to `requests`.
+    """In a child worker, start a thread that forwards the supervisor's requests to `requests`.
 
     The thread reads them from `pipe`, and calls `on_death` if the supervisor dies.
     """
@@ -404,6 +406,8 @@ def watch_parent(requests: StopRequests, pipe: int, on_death: Callable[[], None]
             while request := os.read(pipe, 1):
                 if request == FORCE:
                     requests.force()
+                elif request == STACKS:
+                    requests.ask_for_stacks()
                 else:
                     requests.stop()
         on_death()

@@ -28,6 +28,7 @@ from django_durable.core import formats
 from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.os_signals import fork_signals
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
+from django_durable.core.stacks import log_stacks
 from django_durable.database import logins, routing
 from django_durable.database.connections import close_unless_in_transaction
 from django_durable.database.losses import record_disruption
@@ -66,7 +67,7 @@ from django_durable.worker.services.poller import Poller
 from django_durable.worker.services.team import Team, Turn
 from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import ResultWriter
-from django_durable.worker.signals import ExitStatus, StopRequests, Wakeup, log_stacks
+from django_durable.worker.signals import ExitStatus, StopRequests, Wakeup
 from django_durable.worker.startup import count_connections
 from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.processes.process_tree import measure_resident_memory

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from django.utils import timezone, translation
 
 from django_durable.models import WorkflowStatus
-from tests.differential.scenarios import DISTURBANCES, SCENARIOS, Case
+from tests.differential.scenarios import DISTURBANCES, SCENARIOS, TERMINATIONS, Case
 from tests.differential.tasks import app, describe, get_folder, read_notes
 from tests.stack.processes import Process, until
 
@@ -59,10 +59,13 @@ def wait_for_note(task_id, *beginnings):
 
 
 def terminate(disturbance, beginning):
-    """Terminate the subject of that scenario once it has made this note, unless it fails first."""
-    task_id = f"terminate/{disturbance}/subject"
-    if wait_for_note(task_id, beginning, "task_failure").startswith(beginning):
-        app.control.revoke(task_id, terminate=True, signal="KILL", reply=True, limit=1, timeout=30)
+    """Terminate the subjects of those scenarios once they have made this note, unless they fail first."""
+    for scenario, name in TERMINATIONS.items():
+        task_id = f"{scenario}/{disturbance}/subject"
+        if wait_for_note(task_id, beginning, "task_failure").startswith(beginning):
+            app.control.revoke(task_id, terminate=True, signal=name, reply=True, limit=1, timeout=30)
+            if name == "TERM":
+                wait_for_note(task_id, "task_postrun")
 
 
 def compare():
@@ -84,6 +87,8 @@ def compare():
             terminate(disturbance, "hanging")
         until(is_idle)
     notes = read_notes()
+    for each in notes.values():  # The worker sends this signal while the task's process is cleaning up.
+        each.sort(key=lambda note: note.startswith("task_revoked"))
     seen = {
         case.name: {label: [*notes[task_id], read_state(task_id)] for label, task_id in case.ids.items()}
         for case in cases

@@ -25,7 +25,7 @@ def call_on_failure_for_every_failure(seen):
 def report_a_hard_limit_once_and_kill_at_once(seen):
     """Celery calls the errbacks twice, and its TERM may leave the process time for `finally` blocks."""
     first_report = ["errback TimeLimitExceeded", "task_failure TimeLimitExceeded"]
-    for case in seen.values():
+    for case in [*select(seen, "hard limit"), *select(seen, "redelivery after a limit")]:
         notes = case["subject"] = [each for each in case["subject"] if each != "task_postrun None"]
         if notes.count(first_report[0]) == 2:
             for each in first_report:

@@ -38,7 +38,9 @@ class Case:
         return chord(list(members), self.guard(self.task("body")))
 
 
-# A task with the label `revoked` is revoked before it is sent, and the subject of "terminate" once it hangs.
+# A task with the label `revoked` is revoked before it is sent, and the subjects of TERMINATIONS once they
+# hang.
+TERMINATIONS = {"terminate": "KILL", "terminate with cleanup": "TERM"}
 SCENARIOS = {
     "task": lambda c: c.subject("locale"),
     "task without a limit": lambda c: c.subject(kind="unlimited"),
@@ -56,7 +58,8 @@ SCENARIOS = {
     "redelivery after a limit": lambda c: c.subject("hang", "once", "patient").set(time_limit=c.limit),
     "revoke": lambda c: c.subject() | c.task("revoked"),
     "expiry": lambda c: c.subject() | c.task("next").set(expires=0.000001),
-    "terminate": lambda c: c.guard(c.subject("hang") | c.task("next")),
+    "terminate": lambda c: c.guard(c.subject("hang", "with a lock") | c.task("next")),
+    "terminate with cleanup": lambda c: c.guard(c.subject("hang", "with a lock") | c.task("next")),
     "links": lambda c: c.guard(c.subject().set(link=[c.task("first"), c.task("second")])),
     "chain": lambda c: c.guard(c.task("first") | c.subject() | c.task("next")),
     "failed chain": lambda c: c.guard(c.subject("fail") | c.task("next")),

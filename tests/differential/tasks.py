@@ -8,7 +8,7 @@ import os
 import signal
 import time
 from collections import defaultdict
-from contextlib import suppress
+from contextlib import contextmanager, nullcontext, suppress
 from pathlib import Path
 
 from celery import Celery, Task, signals
@@ -103,7 +103,21 @@ def disturb(task_id, disturbance):
             time.sleep(0.05)
 
 
+@contextmanager
+def holding_lock(task_id):
+    try:
+        yield
+    except SystemExit as error:
+        note(task_id, "released at", error, error.code)
+        raise
+
+
 def act(self, *args, action="return", value=1, disturbance=None):
+    with holding_lock(self.request.id) if value == "with a lock" else nullcontext():
+        return perform(self, args, action, value, disturbance)
+
+
+def perform(self, args, action, value, disturbance):
     request = self.request
     note(request.id, "run", list(args), request.retries)
     if disturbance:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import signal
 from contextlib import closing
 
@@ -71,7 +72,7 @@ class Shop(Project):
 def shop(project, server, tmp_path):
     """A new project on the database that `project` has migrated."""
     tables = "durable_workflow_status, durable_step_output, durable_executor, durable_celery_result"
-    server.query(f"TRUNCATE {tables} CASCADE")
+    server.query(f"TRUNCATE {tables}, durable_turn CASCADE")
     with closing(Shop(tmp_path, server.url())) as shop:
         shop.write("settings.py", SETTINGS)
         shop.write("app/__init__.py", "from tests.differential.tasks import app")
@@ -129,6 +130,156 @@ def test_terminating_a_task_kills_its_process_without_affecting_other_tasks(shop
     until(lambda: is_gone(first))
     shop.write("go", "")
     assert shop.wait_for("finished") == second
+
+
+CLEANUP = """
+import signal
+
+from django.db import connection, transaction
+
+def query(sql):
+    with connection.cursor() as cursor:
+        cursor.execute(sql)
+
+@app.task(bind=True, acks_late=True, reject_on_worker_lost=True, retry_on_worker_lost=True)
+def rebuild(self, way):
+    try:
+        note("locked")
+        if way == "query":
+            with transaction.atomic():
+                query("SELECT pg_sleep(600)")
+        elif way == "wait":
+            child = wait.delay("child")
+            child.get()
+        elif way == "handler":
+            signal.signal(signal.SIGTERM, lambda *_: 1 / 0)
+            note("handling")
+        time.sleep(600)
+    except (SystemExit, ZeroDivisionError) as error:
+        note(type(error).__name__)
+        if way != "swallow":
+            raise
+    finally:
+        time.sleep(0.5)
+        query("SELECT 1")
+        with transaction.atomic():
+            self.update_state(state="CLEANING")
+        note("released")
+
+@app.task
+def stubborn():
+    note("locked")
+    while True:
+        try:
+            time.sleep(600)
+        except BaseException:
+            note("refused")
+"""
+
+
+@pytest.mark.parametrize(
+    ("way", "ready", "error"),
+    [
+        ("sleep", "locked", "SystemExit"),
+        ("query", "locked", "SystemExit"),
+        ("wait", "child", "SystemExit"),
+        ("swallow", "locked", "SystemExit"),
+        ("handler", "handling", "ZeroDivisionError"),
+    ],
+)
+def test_a_terminated_task_can_clean_up_and_stays_revoked(shop, server, way, ready, error):
+    shop.write("app/workflows.py", CLEANUP)
+    shop.send(f"(rebuild.s({way!r}).set(task_id='task') | quick.si()).delay()")
+    worker = shop.worker("--slots=1" if way == "wait" else "--slots=2")
+    shop.wait_for(ready)
+    shop.send("app.control.revoke('task', terminate=True)")
+    process = shop.wait_for("released")
+    until(lambda: is_gone(process))
+    shop.write("go", "")
+    until(lambda: not server.value("SELECT count(*) FROM durable_workflow_status WHERE completed_at IS NULL"))
+
+    assert shop.get_pids("locked") == shop.get_pids(error) == [process]
+    assert process in shop.get_pids("shutdown")
+    assert not shop.get_pids("quick")
+    assert ("ZeroDivisionError" in worker.output) == (way == "handler")
+    shop.send("assert app.AsyncResult('task').state == 'REVOKED'")
+    assert not server.query("SELECT key FROM durable_celery_result WHERE key LIKE 'unreported%'")
+
+
+@pytest.mark.parametrize(
+    ("pool", "stop", "cleans_up"),
+    [
+        ("prefork", "from django_durable import control; control.cancel('task')", True),
+        ("prefork", "app.control.revoke('task', terminate=True, signal=signal.SIGKILL)", False),
+        ("threads", "app.control.revoke('task', terminate=True)", True),
+    ],
+    ids=["cancel", "KILL", "own process"],
+)
+def test_only_the_signal_kill_denies_a_cancelled_task_its_cleanup(shop, pool, stop, cleans_up):
+    shop.write("settings.py", f"CELERY_WORKER_POOL = {pool!r}")
+    shop.write("app/workflows.py", CLEANUP)
+    shop.send("rebuild.apply_async(['sleep'], task_id='task', time_limit=900)")
+    shop.worker("--slots=1")
+    process = shop.wait_for("locked")
+    shop.send(stop)
+    until(lambda: is_gone(process))
+    assert bool(shop.get_pids("released")) == cleans_up
+
+
+def test_a_terminated_task_that_does_not_end_is_killed_and_its_worker_stays_healthy(shop):
+    shop.write("app/workflows.py", CLEANUP)
+    shop.send("stubborn.apply_async(task_id='task')")
+    worker = shop.worker("--slots=1", "--format=json")
+    process = shop.wait_for("locked")
+    shop.send("app.control.revoke('task', terminate=True); quick.delay()")
+    shop.wait_for("quick")
+    assert is_gone(process)
+    assert shop.get_pids("refused") == [process]
+    assert "cleanup_killed" in worker.output
+    assert "slot_held" not in worker.output
+
+
+BLOCKED = """
+import fcntl, ctypes, multiprocessing, subprocess
+
+def wait_in_python():
+    wait.run("fork")
+
+@app.task
+def wait_in_c():
+    fork = multiprocessing.get_context("fork").Process(target=wait_in_python)
+    fork.start()
+    with open("lock") as lock:
+        note("blocked")
+        failed = ctypes.CDLL(None).flock(lock.fileno(), fcntl.LOCK_EX)
+    fork.join()
+    program = subprocess.run("ulimit -c 0; kill -QUIT $$", shell=True)
+    note(f"ended{failed, fork.exitcode, program.returncode}".replace(" ", ""))
+"""
+
+
+@pytest.mark.parametrize("options", [[], ["--processes=2"], ["--preload"]], ids=str)
+def test_sigquit_shows_where_a_task_is_blocked_and_kills_no_process(shop, options):
+    shop.write("app/workflows.py", BLOCKED)
+    shop.send("wait_in_c.delay()")
+    with (shop.folder / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        worker = shop.worker("--slots=1", *options)
+        task, _ = shop.wait_for("blocked"), shop.wait_for("fork")
+        worker.until(
+            lambda: worker.output.count("has registered") >= (2 if "--processes=2" in options else 1)
+        )
+        worker.send(signal.SIGQUIT)
+        worker.says(f"Process {task}, Thread MainThread:\n(  .*\n)*.*in wait_in_c")
+
+        processes = psutil.Process(worker.pid).children(recursive=True)
+        for process in processes:
+            process.send_signal(signal.SIGQUIT)
+            worker.says(f"Process {process.pid}, Thread MainThread")
+    shop.write("go", "")
+    assert shop.wait_for(f"ended(0,0,{-signal.SIGQUIT})") == task
+    assert shop.get_pids("blocked") == [task]
+    assert [each.pid for each in processes if is_gone(each.pid)] == shop.get_pids("fork")
 
 
 def test_the_first_sigterm_waits_for_celery_tasks_but_releases_other_runs(shop, statuses):

@@ -139,6 +139,7 @@ class Command(BaseCommand):
             fork_server.warn_on_macos()
         if self._owns_process:
             forks.start_fork_server(parsed, self.requests)
+            self.requests.ask_children_for_stacks = process_pool.ask_for_stacks
             _collect_garbage_less_often()
         try:
             prepare_database(parsed.using)

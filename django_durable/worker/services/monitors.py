@@ -29,6 +29,7 @@ from psycopg import Connection
 
 from django_durable import compat
 from django_durable.core import formats
+from django_durable.core.stacks import log_stacks
 from django_durable.database import statements
 from django_durable.database.connections import cut
 from django_durable.database.kept import IDLE_CHECK_INTERVAL
@@ -40,7 +41,7 @@ from django_durable.runs.ownership import still_owned
 from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import Service, ServiceThread, vary
-from django_durable.worker.signals import log_stacks
+from django_durable.workflows.processes.process_pool import EXIT_TIMEOUT
 from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.runner import Execution
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
@@ -117,7 +118,7 @@ class CheckOwnership(Service):
         self._lost_at = {each: self._lost_at.get(each, now) for each in checked if each.fence not in owned}
         for execution in self._lost_at:
             execution.stop()
-        overdue = {each for each, lost_at in self._lost_at.items() if now - lost_at >= SLOT_STUCK_AFTER}
+        overdue = {each for each, lost_at in self._lost_at.items() if now - lost_at >= _get_patience(each)}
         self._report({execution for execution in overdue if states[execution] == "sync"}, now)
         return INTERVAL
 
@@ -137,6 +138,13 @@ class CheckOwnership(Service):
         elif self.stuck_since is None:
             self.stuck_since = now
             logger.error(ALL_STUCK, extra={"event": "all_slots_held", "slots": slots})
+
+
+def _get_patience(execution: Execution) -> float:
+    """Return the seconds after which a run that was told to stop counts as stuck."""
+    context = execution.context
+    has_process = context is not None and bool(context.process_calls)  # It may be cleaning up.
+    return SLOT_STUCK_AFTER + (EXIT_TIMEOUT if has_process else 0)
 
 
 class ReleaseUnstarted(Service):

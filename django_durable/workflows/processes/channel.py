@@ -30,6 +30,7 @@ class Kind(IntEnum):
     ROWS = auto()  # the answer to QUERY: what `Reporter.fetch()` has returned or raised
     MEMORY_LIMIT = auto()  # in megabytes, or 0 for none; sent to the supervisor on the lifeline
     FAILOVER = auto()  # a database and a time; sent on the log socket, and announced with a signal
+    TERMINATE = auto()  # sent in the same way, because the process ignores the SIGTERM of a shutdown
 
     # From the process
     STARTED = auto()  # its process id. The call's timeout begins.

@@ -36,7 +36,8 @@ from django.utils import translation
 
 from django_durable import compat, discovery
 from django_durable.core.command_line import find_main_module
-from django_durable.core.os_signals import STOP_SIGNALS
+from django_durable.core.os_signals import SIGNALS
+from django_durable.core.stacks import log_stacks
 from django_durable.database.connections import close_before_fork
 from django_durable.workflows.processes.supervision import fork_process, supervise
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
@@ -150,7 +151,7 @@ class ForkServer:
                 os.dup2(nothing.fileno(), 0)
             _fork_on_request(theirs.detach())
 
-        with theirs, blocking_stop_signals():
+        with theirs, blocking_signals():
             pid = fork_process(serve_requests, closing=ours)
         atexit.register(_stop, ours, lambda: os.waitpid(pid, os.WNOHANG)[0] == pid)
         self._requests = ours
@@ -177,7 +178,7 @@ class ForkServer:
         ours, theirs = socket.socketpair()
         parent = _describe_this_process() | {"requests": theirs.fileno()}
         program = [sys.executable, *compat.get_interpreter_flags(), "-c", PROGRAM]
-        with theirs, blocking_stop_signals():
+        with theirs, blocking_signals():
             process = subprocess.Popen(
                 self.command_line or program,
                 stdin=subprocess.PIPE,
@@ -193,12 +194,12 @@ class ForkServer:
 
 
 @contextmanager
-def blocking_stop_signals() -> Iterator[None]:
-    """Defer stop signals such as SIGTERM until the `with` statement ends.
+def blocking_signals() -> Iterator[None]:
+    """Defer the stop signals and SIGQUIT until the `with` statement ends.
 
     Processes that are started inside it begin with those signals blocked.
     """
-    mask = signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
     try:
         yield
     finally:
@@ -267,6 +268,8 @@ def _load_and_serve(parent: dict[str, Any]) -> NoReturn:
 def _fork_on_request(descriptor: int) -> NoReturn:
     """Fork a supervisor for each request until the worker is gone."""
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # The kernel reaps the supervisors.
+    signal.signal(signal.SIGQUIT, log_stacks)  # They inherit this handler.
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGQUIT])
     with _open_socket(descriptor) as requests, suppress(ConnectionError):
         requests.send(b".")  # The project has loaded.
         while descriptors := socket.recv_fds(requests, 1, 3)[1]:

@@ -65,6 +65,7 @@ NO_FORK_SERVER = (
 )
 NOT_STARTED = "lost its process before it had started"
 LATE_THREADS = "%s has returned, but its threads were killed before they had finished"
+LATE_CLEANUP = "The task didn't end within %g s of being terminated, so its process is killed"
 
 logger = logging.getLogger("django_durable.outages")
 
@@ -76,7 +77,7 @@ def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str
     if _runs_in_place(step):
         with convert_soft_timeout("step", step.name, step.soft_timeout):
             return call_with_instances(step.function, args, kwargs)
-    return call_in_process(_build_target(step), args, kwargs)
+    return call_in_process(_build_target(step), args, kwargs, step.may_clean_up)
 
 
 async def acall_isolated(
@@ -102,10 +103,16 @@ def _build_target(step: StepDeclaration) -> Target:
     return Target("step", step.name, module, bind, limits, step.soft_timeout_error)
 
 
-def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+def call_in_process(
+    target: Target,
+    args: tuple[Any, ...],
+    kwargs: dict[str, Any],
+    may_clean_up: Callable[[], bool] | None = None,
+) -> Any:
     """Call a step or task in a task process, and return its value or raise its error.
 
-    Kill the process if the run must stop first, as when it is cancelled or another worker takes over.
+    Kill the process if the run must stop first, as when it is cancelled or another worker takes over. If
+    `may_clean_up()` then returns True, raise SystemExit in the process first, and give it time to exit.
     """
     context = enclosing_workflow()
     pickled = _pickle_call(target, args, kwargs)
@@ -114,7 +121,7 @@ def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any
         if context is not None and context.broken_by is not None:
             raise context.broken_by
 
-    ending = _repeat_if_interrupted(target, pickled, check)
+    ending = _repeat_if_interrupted(target, pickled, check, may_clean_up)
     return _unpack(target, ending)
 
 
@@ -210,7 +217,9 @@ class ProcessEnding(NamedTuple):
         return SIGNALLED
 
 
-def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], None]) -> ProcessEnding:
+def _repeat_if_interrupted(
+    target: Target, pickled: bytes, check: Callable[[], None], may_clean_up: Callable[[], bool] | None = None
+) -> ProcessEnding:
     """Make the call in a task process, and try again if the process fails to start or gets a stop signal.
 
     These tries don't count toward `max_attempts`.
@@ -218,7 +227,7 @@ def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], N
     context = enclosing_workflow()
     calls = 0
     while True:
-        ending = ProcessCall(target, check).run(pickled)
+        ending = ProcessCall(target, check).run(pickled, may_clean_up)
         calls += 1
         # The tries are limited because the called code may itself be the cause.
         if not ending.is_interrupted or calls >= MAX_LOSSES:
@@ -294,7 +303,7 @@ class ProcessCall:
         self._aside: ExitStack | None = None  # None unless the call has ever left its slot
         self._loan = SlotLoan(self._context, keeps_process=True)
 
-    def run(self, pickled: bytes) -> ProcessEnding:
+    def run(self, pickled: bytes, may_clean_up: Callable[[], bool] | None) -> ProcessEnding:
         """Send the pickled call to the task process, and return how it ended.
 
         By then the process is back in the pool, or it and its children have exited.
@@ -311,6 +320,10 @@ class ProcessCall:
             is_on_time = self._wait_for(Kind.READY, Kind.RETIRING)
             if is_on_time:
                 is_kept = self._finish()
+        except exceptions.Superseded:
+            if may_clean_up is not None and Kind.STARTED in self._replies and may_clean_up():
+                self._terminate()
+            raise
         finally:
             if is_kept:
                 pool.give_back(process)
@@ -323,17 +336,17 @@ class ProcessCall:
             self._loan.end(timeout=0)
         return self._conclude(Exit(0) if is_kept else process.exit, is_late=not is_on_time)
 
-    def _wait_for(self, *kinds: Kind) -> bool:
+    def _wait_for(self, *kinds: Kind, deadline: float = math.inf) -> bool:
         """Handle messages until one of `kinds` arrives or the process exits, and return True.
 
-        Return False if the call reaches its timeout first.
+        Return False if the call reaches its timeout or the monotonic `deadline` first.
         """
         process = self._process
         while not process.has_exited:
             if time.monotonic() >= self._began + self._soft_timeout:
                 self._soft_timeout = math.inf
                 process.report_soft_timeout()
-            due = self._began + (self.target.limits.timeout or math.inf)
+            due = min(self._began + (self.target.limits.timeout or math.inf), deadline)
             seconds = min(due, self._began + self._soft_timeout) - time.monotonic()
             message = process.receive(min(seconds, CHECK_INTERVAL))
             if message is not None:
@@ -410,6 +423,18 @@ class ProcessCall:
         if Kind.JOINING in self._replies and not process.is_reused:
             self._wait_for()
         return False
+
+    def _terminate(self) -> None:
+        """Raise SystemExit in the call, and wait a limited time for it to end and its process to exit."""
+        self._check = lambda: None
+        self._soft_timeout = math.inf
+        self._process.terminate()
+        has_ended = self._wait_for(Kind.READY, Kind.RETIRING, deadline=time.monotonic() + EXIT_TIMEOUT)
+        if has_ended:
+            self._process.ask_to_exit()
+            self._process.wait_for_exit(time.monotonic() + EXIT_TIMEOUT)
+        else:
+            logger.warning(LATE_CLEANUP, EXIT_TIMEOUT, extra={"event": "cleanup_killed"})
 
     def _wait_for_logs(self) -> None:
         while True:

@@ -17,19 +17,19 @@ from functools import cache, partial
 from importlib import import_module
 from inspect import iscoroutinefunction
 from operator import attrgetter
-from traceback import walk_stack
 from types import FrameType
 from typing import Any, NoReturn
 
-from django.db import connections, transaction
+from django.db import connections
 from django.db.backends.signals import connection_created
 
 from django_durable import compat
 from django_durable.core.debugger import skip_breakpoints
 from django_durable.core.os_signals import STOP_SIGNALS, fork_signals
 from django_durable.core.prefork import Recycling
+from django_durable.core.stacks import StackReporter
 from django_durable.database import locks, routing, sessions, tenants
-from django_durable.database.connections import cancel_queries, discard_connection
+from django_durable.database.connections import discard_connection
 from django_durable.database.kept import (
     IDLE_CHECK_INTERVAL,
     close_all,
@@ -62,6 +62,7 @@ from django_durable.workflows.processes.channel import (
     Kind,
     Target,
 )
+from django_durable.workflows.processes.interruptions import Interruption, interrupt_at, was_interrupted
 from django_durable.workflows.processes.process_logs import LogSender, adopt_levels, get_levels
 from django_durable.workflows.processes.process_loop import call_async
 from django_durable.workflows.processes.process_reports import ProcessReporter
@@ -76,8 +77,7 @@ from django_durable.workflows.runtime.context import (
 )
 from django_durable.workflows.runtime.loans import Loan, SlotLoan
 
-SHORTEST_ALARM = 0.001  # seconds
-LONGEST_POSTPONEMENT = 0.5  # seconds that a soft timeout waits for atomic() to begin or end a transaction
+TERMINATED = signal.SIGTERM - 256  # the code of SystemExit in a terminated call, as on Celery
 SOFT_TIMEOUT = "{} reached its soft timeout of {:g} s"
 NOT_IN_MODULE = (
     "is isolated, but its process can't find it in module {!r}. If the code has changed, restart the worker."
@@ -85,11 +85,16 @@ NOT_IN_MODULE = (
 
 _worker_link: ContextVar[WorkerLink | None] = ContextVar("durable_worker_link", default=None)
 _is_task_process = threading.Event()
-_was_interrupted = threading.Event()  # whether a soft timeout has raised its error, perhaps inside a library
+_is_terminated = threading.Event()
 
 
 def is_task_process() -> bool:
     return _is_task_process.is_set()
+
+
+def is_terminated() -> bool:
+    """Return whether the worker has told this task process to end its call, because the run is cancelled."""
+    return _is_terminated.is_set()
 
 
 @contextmanager
@@ -174,17 +179,19 @@ class CallServer:
         self._worker = WorkerLink(channel)
         self._logs = LogSender(logs)
         self._log_levels = get_levels()
-        self._failovers = Inbox(logs)
+        self._notices = Inbox(logs)
+        self._stacks = StackReporter()
         self._recycling = Recycling()
         self._calls = 0
         self._is_reused = False
+        self._is_executing = False
         self._was_signalled = False
         self._is_retiring = False
 
     def serve(self) -> None:
-        self._ignore_stop_signals()
+        self._install_handlers()
         signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
-        signal.signal(signal.SIGURG, self._leave_frozen_server)
+        signal.signal(signal.SIGURG, self._read_notices)
         signal.signal(signal.SIGVTALRM, lambda *_: None)  # A soft timeout may arrive outside the code.
         connection_created.connect(sessions.abort_queries_on_disconnect)
         hosting.adopt_thread(self._worker.guard_connection_wait)
@@ -212,16 +219,34 @@ class CallServer:
             compat.join_threads()
             _flush()
 
-    def _ignore_stop_signals(self) -> None:
+    def _install_handlers(self) -> None:
+        self._stacks.install()
         for number in STOP_SIGNALS:
             signal.signal(number, self._note_signal)  # Programs that the code starts would inherit SIG_IGN.
 
-    def _note_signal(self, *_: object) -> None:
+    def _note_signal(self, number: int, frame: FrameType | None) -> None:
         self._was_signalled = True
+        if is_terminated() and self._is_executing:
+            raise_system_exit = Interruption(SystemExit(TERMINATED), time.monotonic())
+            raise_system_exit(number, frame)
 
-    def _leave_frozen_server(self, *_: object) -> None:
-        while (message := self._failovers.receive(0)) is not None:
-            cut_kept_connections(*pickle.loads(message.payload))
+    def _read_notices(self, *_: object) -> None:
+        while (message := self._notices.receive(0)) is not None:
+            if message.kind == Kind.FAILOVER:
+                cut_kept_connections(*pickle.loads(message.payload))
+            elif message.kind == Kind.TERMINATE:
+                _is_terminated.set()
+                signal.raise_signal(signal.SIGTERM)  # The code may have its own handler.
+
+    @contextmanager
+    def _allowing_termination(self) -> Iterator[None]:
+        self._is_executing = True
+        try:
+            if is_terminated():
+                raise SystemExit(TERMINATED)
+            yield
+        finally:
+            self._is_executing = False
 
     def _adopt(self, environment: Environment) -> None:
         os.chdir(environment.directory)
@@ -259,7 +284,7 @@ class CallServer:
             has_logged = self._logs.mark_end_of_call()
             self._worker.send(Kind.READY, bytes(has_logged), preceded_by=result)
             hosting.clean_up(call.run)
-        self._ignore_stop_signals()  # A handler that this call has left must not cut off the next one.
+        self._install_handlers()  # A handler that this call has left must not cut off the next one.
         sys.stdout.flush()
 
     def _start(self, target: Target) -> float:
@@ -276,7 +301,7 @@ class CallServer:
                 locks.join_pool(self._worker)
                 hosting.call_project_code(process_started.send_robust, None, isolated=False)
                 hosting.clean_up(None)
-                self._ignore_stop_signals()
+                self._install_handlers()
         started = time.monotonic()
         self._worker.send(Kind.STARTED, b"%d" % os.getpid())
         if not self._is_reused:
@@ -292,7 +317,8 @@ class CallServer:
         """
         _worker_link.set(self._worker)
         try:
-            value = _call_in_context(call, references, started, self._worker)
+            with self._allowing_termination():
+                value = _call_in_context(call, references, started, self._worker)
             return _encode(IsolatedResult(value))
         except MemoryError:
             self._is_retiring = True
@@ -304,7 +330,7 @@ class CallServer:
 
     def _is_worn_out(self) -> bool:
         max_calls, max_bytes = self._recycling
-        if _was_interrupted.is_set() or (max_calls is not None and self._calls >= max_calls):
+        if was_interrupted.is_set() or (max_calls is not None and self._calls >= max_calls):
             return True
         return max_bytes is not None and measure_resident_memory(os.getpid()) > max_bytes
 
@@ -387,7 +413,7 @@ def _call_with_soft_timeout(target: Target, function: Callable[[], Any], started
     if (seconds := target.limits.soft_timeout) is None:
         return hosting.call_project_code(function)
     message = SOFT_TIMEOUT.format(target.title, seconds)
-    with _interrupt_at(started + seconds, target.soft_timeout_error(message)):
+    with interrupt_at(started + seconds, target.soft_timeout_error(message)):
         return hosting.call_project_code(function)
 
 
@@ -413,38 +439,5 @@ async def _await_with_soft_timeout(
     except TimeoutError as error:
         if not limit.expired():
             raise
-        _was_interrupted.set()
+        was_interrupted.set()
         raise SoftTimeout(message).with_traceback((error.__cause__ or error).__traceback__) from None
-
-
-@contextmanager
-def _interrupt_at(due: float, error: BaseException) -> Iterator[None]:
-    """Raise `error` inside the block at the monotonic time `due`, leaving database connections usable."""
-
-    def postpone() -> None:
-        signal.signal(signal.SIGALRM, interrupt)
-        signal.setitimer(signal.ITIMER_REAL, SHORTEST_ALARM)
-
-    def interrupt(signum: int, frame: FrameType | None) -> None:
-        if _was_interrupted.is_set():
-            return
-        # An exception in the middle of Django's bookkeeping could leave autocommit turned off.
-        is_in_atomic_code = any(each.f_globals is vars(transaction) for each, _ in walk_stack(frame))
-        if is_in_atomic_code and time.monotonic() < due + LONGEST_POSTPONEMENT:
-            postpone()
-            return
-        _was_interrupted.set()
-        cancel_queries()
-        raise error
-
-    on_alarm = signal.signal(signal.SIGALRM, interrupt)  # until the code installs its own handler
-    # The worker sends SIGVTALRM at `due`, so the task's own code is free to use SIGALRM until then.
-    previous = signal.signal(signal.SIGVTALRM, interrupt)
-    try:
-        if time.monotonic() >= due:  # The signal may have come already.
-            postpone()
-        yield
-    finally:
-        signal.signal(signal.SIGVTALRM, previous)
-        signal.setitimer(signal.ITIMER_REAL, 0)
-        signal.signal(signal.SIGALRM, on_alarm or signal.SIG_DFL)

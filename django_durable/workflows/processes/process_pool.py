@@ -35,7 +35,7 @@ from django_durable.workflows.processes.process_logs import LogReceiver, get_lev
 from django_durable.workflows.processes.process_tree import measure_memory, measure_resident_memory
 from django_durable.workflows.processes.supervision import Exit
 
-EXIT_TIMEOUT = 5.0  # seconds for a process to flush its telemetry, or to disappear after a kill
+EXIT_TIMEOUT = 5.0  # seconds for a process to clean up or flush its telemetry, or to disappear after a kill
 ENVIRONMENT_INTERVAL = 1.0  # seconds between checks for changes, which cost more than a short call
 
 
@@ -132,16 +132,20 @@ class TaskProcess:
 
         Any thread may call this.
         """
-        if self.pid is not None and not self.has_exited:
-            with suppress(OSError):  # It has just exited.
-                self._logs.sendall(ChannelMessage(Kind.FAILOVER, pickle.dumps((using, instant))).encode())
-                os.kill(self.pid, signal.SIGURG)
+        self._notify(ChannelMessage(Kind.FAILOVER, pickle.dumps((using, instant))))
 
     def report_soft_timeout(self) -> None:
         """Signal the task process to raise the soft timeout of its current call."""
-        if self.pid is not None:
+        self.send_signal(signal.SIGVTALRM)  # Task code rarely uses this signal.
+
+    def terminate(self) -> None:
+        """Raise SystemExit in the current call, unless its code has a handler of its own for SIGTERM."""
+        self._notify(ChannelMessage(Kind.TERMINATE))
+
+    def send_signal(self, number: signal.Signals) -> None:
+        if self.pid is not None and not self.has_exited:
             with suppress(ProcessLookupError):  # It has just exited.
-                os.kill(self.pid, signal.SIGVTALRM)  # Task code rarely uses this signal.
+                os.kill(self.pid, number)
 
     def ask_to_exit(self) -> None:
         with suppress(OSError):  # It has already exited.
@@ -168,6 +172,13 @@ class TaskProcess:
 
     def close(self) -> None:
         self._sockets.close()
+
+    def _notify(self, message: ChannelMessage) -> None:
+        """Send a message that the process reads in a signal handler, even during a call."""
+        if self.pid is not None and not self.has_exited:
+            with suppress(OSError):  # It has just exited.
+                self._logs.sendall(message.encode())
+                self.send_signal(signal.SIGURG)
 
     def _exchange(self, seconds: float) -> bool:
         """Wait up to `seconds` for the process's sockets, then buffer incoming data and send pending data.
@@ -271,6 +282,11 @@ class ProcessPool:
     def report_failover(self, using: str, instant: float) -> None:
         for process in self._all.copy():
             process.report_failover(using, instant)
+
+    def ask_for_stacks(self) -> None:
+        """Make the processes that are executing a call log their stacks."""
+        for process in self._all.difference(self._idle):
+            process.send_signal(signal.SIGQUIT)
 
     def measure_largest(self) -> int:
         """Return the resident bytes of the largest reused process."""

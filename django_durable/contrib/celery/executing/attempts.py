@@ -143,6 +143,8 @@ def _trace(task: Any, request: dict[str, Any]) -> tuple[str, Any]:
     except Reject as rejection:  # from one of the task's hooks
         return states.REJECTED, rejection
     except (SystemExit, KeyboardInterrupt, CancelledError) as error:  # The tracer lets these through.
+        if integration.is_terminated():
+            raise
         return LOST, WorkerLostError(f"The task raised {error!r}.")
     return (states.SUCCESS, traced.retval) if traced.info is None else (traced.info.state, traced.info.retval)
 

@@ -10,6 +10,7 @@ the errbacks. If that row remains when the run ends, `runs.report_ending` report
 
 from __future__ import annotations
 
+import logging
 import time
 from collections.abc import Callable
 from contextlib import nullcontext, suppress
@@ -41,6 +42,9 @@ from django_durable.contrib.celery.results.backend import Backend, reporting_sta
 from django_durable.exceptions import Superseded
 
 UNREPORTED = "unreported-"  # a key prefix, followed by the run's id. The value is the attempt's key.
+FAILED_CLEANUP = "The task %s %s raised an exception after it was terminated"
+
+logger = logging.getLogger("django_durable.celery")
 
 
 def commit(
@@ -144,6 +148,9 @@ class TraceInfo(trace.TraceInfo):  # type: ignore[misc]
         if (attempt := current_attempt.get()) is None:
             return super().handle_failure(task, req, *args, **kwargs)
         if attempt.outcome is not None:  # A hook has failed, which the tracer has warned about.
+            return None
+        if integration.is_terminated():  # The task stays revoked.
+            logger.error(FAILED_CLEANUP, task.name, req.id, exc_info=self.retval)
             return None
         may_repeat = not refuses_repeats(task)
         if attempt.retry is not None or integration.is_repeated(self.retval, after_outage=may_repeat):

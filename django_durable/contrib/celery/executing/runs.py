@@ -11,6 +11,7 @@ import os
 import time
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import cache, lru_cache, partial
 from typing import Any
@@ -205,13 +206,14 @@ def _configure_step(
     if (hard or soft) and not isolated:
         logger.warning(NO_TIME_LIMITS, extra={"event": "celery_no_time_limits"})
         hard = soft = None
-    return attempts.make_attempt.using(
+    configured = attempts.make_attempt.using(
         isolated=isolated,
         timeout=hard,
         soft_timeout=soft,
         soft_timeout_error=SoftTimeLimitExceeded,
         limit_key=key,
     )
+    return Step(replace(configured.declaration, may_clean_up=revocations.may_clean_up))
 
 
 @step(name="report")
@@ -270,8 +272,10 @@ def read_last_message(run: Handle) -> Message:
 def _report_revoked(message: Message, reason: str, key: str) -> None:
     task, request = get_app().tasks.get(message.name), _build_context(message, message.build_request)
     is_stored = task is None or outcomes.stores_errors(task, request)
-    expired, terminated = reason == attempts.EXPIRED, reason == revocations.TERMINATED
-    reason = reason if expired or terminated else revocations.REASON
+    expired = reason == attempts.EXPIRED
+    terminated = reason in (revocations.TERMINATED, revocations.KILLED)
+    if not expired:
+        reason = revocations.TERMINATED if terminated else revocations.REASON
     with executing(Attempt(task, message, key)):
         (task or get_app()).backend.mark_as_revoked(message.id, reason, request, is_stored)
         keep_trying(partial(revocations.forget, message.id))

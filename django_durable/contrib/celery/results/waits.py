@@ -76,7 +76,7 @@ class ResultWait:
         return self
 
     def __exit__(self, error_class: type[BaseException] | None, *_: object) -> None:
-        self._take_slot(is_urgent=error_class is exceptions.SoftTimeLimitExceeded)
+        self._take_slot(is_urgent=error_class in (exceptions.SoftTimeLimitExceeded, SystemExit))
 
     @property
     def seconds_left(self) -> float:
