@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
-pytest.importorskip("fastmcp", reason="needs the extra agents-test")
+pytest.importorskip("fastmcp", reason="needs fastmcp, from the extra agents-test")
 
 from asgiref.sync import sync_to_async
 from django.db import connections

@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 
 pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
-pytest.importorskip("openai", reason="needs the extra agents-test")
+pytest.importorskip("openai", reason="needs openai, from the extra agents-test")
 
 import httpx2
 from pydantic_ai import Agent

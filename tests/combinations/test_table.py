@@ -27,7 +27,7 @@ def get_cells():
     for event, feature, reason_to_skip in json.loads(listing.stdout):
         marks = [] if event == QUICK_EVENT else [pytest.mark.slow]
         if reason_to_skip:
-            marks.append(pytest.mark.skip(reason=reason_to_skip))
+            marks.append(pytest.mark.skip(reason=f"does not apply: {reason_to_skip}"))
         yield pytest.param(event, feature, marks=marks, id=f"{event}: {feature}")
 
 

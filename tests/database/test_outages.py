@@ -168,7 +168,7 @@ def test_a_write_that_a_full_disk_refused_is_tried_until_it_succeeds(monkeypatch
 def test_a_transaction_ended_by_a_server_timeout_is_retried(limit):
     connection.ensure_connection()
     if limit == "transaction_timeout" and connection.connection.info.server_version < 17_00_00:
-        pytest.skip("this server has no such limit")
+        pytest.skip("transaction_timeout needs PostgreSQL 17")
     tries = []
 
     @transaction.atomic

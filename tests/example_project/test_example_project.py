@@ -88,6 +88,7 @@ def test_the_tests_of_the_example_project_pass(shop: Shop) -> None:
     code, output = shop.run("test", "shop")
     assert code == 0, output
     assert re.search(r"Ran [1-9]\d* tests", output)
+    assert "skipped=" not in output  # No report of pytest would show such a skip.
 
 
 def test_the_demo_loses_and_duplicates_no_work(shop: Shop) -> None:

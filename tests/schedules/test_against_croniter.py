@@ -13,7 +13,7 @@ import pytest
 
 from django_durable.core.cron import Cron, between
 
-croniter = pytest.importorskip("croniter", reason="comes with the extra `test`").croniter
+croniter = pytest.importorskip("croniter").croniter
 
 START, END = datetime(2026, 1, 1, tzinfo=UTC), datetime(2036, 1, 1, tzinfo=UTC)
 ZONES = (

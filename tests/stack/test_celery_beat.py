@@ -9,7 +9,7 @@ from textwrap import dedent
 
 import pytest
 
-pytestmark = pytest.mark.skipif(not find_spec("django_celery_beat"), reason="needs the extra `stack`")
+pytestmark = pytest.mark.skipif(not find_spec("django_celery_beat"), reason="needs django-celery-beat")
 
 WORKFLOWS = """
 from django_durable import schedule, workflow
