@@ -160,6 +160,8 @@ def rebuild(self, way):
         if way != "swallow":
             raise
     finally:
+        if way != "handler":
+            signal.raise_signal(signal.SIGTERM)  # as when a deploy signals every process
         time.sleep(0.5)
         query("SELECT 1")
         with transaction.atomic():

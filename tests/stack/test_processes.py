@@ -131,16 +131,20 @@ def test_sentry_events_and_spans_from_steps_and_runs_arrive_once(project, events
 def test_sentry_gets_the_first_error_of_each_process_while_it_is_still_running(
     project, events, options, has_reported
 ):
-    project.write("settings.py", TELEMETRY)
+    # Without Sentry's logs, no later batch sends an event that was held back.
+    project.write("settings.py", TELEMETRY.replace("(event_level=", "(level=None, event_level="))
     project.write(
         "app/workflows.py",
         f"""
         import logging, sys, time
 
+        import sentry_sdk.logger
+
         from django_durable import step, workflow
 
         if {has_reported} and "run_queues" in sys.argv:
             logging.getLogger("shop").error("loading")
+            sentry_sdk.logger.info("This starts a thread without a name")
             time.sleep(0.2)  # Sentry's thread is now waiting for the next event.
 
         def fail(place):

@@ -131,7 +131,6 @@ def read_after_package_statement():
     connection.cursor().execute("SELECT now()")
     with schema_context("blue"):
         set_event("visited", True)
-        read_note.using(delay=3600).enqueue()
         return read()
 
 def send_note(pipe):

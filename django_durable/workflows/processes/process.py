@@ -185,6 +185,7 @@ class CallServer:
         self._calls = 0
         self._is_reused = False
         self._is_executing = False
+        self._terminate: Interruption | None = None
         self._was_signalled = False
         self._is_retiring = False
 
@@ -226,9 +227,8 @@ class CallServer:
 
     def _note_signal(self, number: int, frame: FrameType | None) -> None:
         self._was_signalled = True
-        if is_terminated() and self._is_executing:
-            raise_system_exit = Interruption(SystemExit(TERMINATED), time.monotonic())
-            raise_system_exit(number, frame)
+        if self._terminate is not None and self._is_executing:
+            self._terminate(number, frame)
 
     def _read_notices(self, *_: object) -> None:
         while (message := self._notices.receive(0)) is not None:
@@ -236,6 +236,7 @@ class CallServer:
                 cut_kept_connections(*pickle.loads(message.payload))
             elif message.kind == Kind.TERMINATE:
                 _is_terminated.set()
+                self._terminate = Interruption(SystemExit(TERMINATED), time.monotonic())
                 signal.raise_signal(signal.SIGTERM)  # The code may have its own handler.
 
     @contextmanager
