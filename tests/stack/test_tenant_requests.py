@@ -50,7 +50,8 @@ from django.template.loader import render_to_string
 from django_tenants.utils import schema_context, tenant_context
 
 from app.models import Client
-from django_durable import recv, send, set_event, step, workflow
+from django_durable import recv, send, step, workflow
+from django_durable.database import statements
 from django_durable.tasks import task
 from shop.models import Note
 
@@ -130,7 +131,7 @@ def read_note():
 def read_after_package_statement():
     connection.cursor().execute("SELECT now()")
     with schema_context("blue"):
-        set_event("visited", True)
+        statements.fetch("select_read_committed", {}, "default")
         return read()
 
 def send_note(pipe):
