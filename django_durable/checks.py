@@ -224,7 +224,7 @@ def check_content_types(**_: Any) -> list[CheckMessage]:
             "Each tenant has its own table of content types, but Django caches them for the whole process. "
             "Runs that execute at the same time can get the ContentType ids of each other's tenants.",
             hint="In a new project, list django.contrib.contenttypes only in SHARED_APPS. Otherwise, give "
-            "each run its own process, as with `run_queues --slots 1 --processes 4` or prefork tasks, and "
+            "each run its own process, with prefork or isolated tasks or with one slot for each worker, and "
             "add durable.W010 to SILENCED_SYSTEM_CHECKS. See docs/guides/context.md.",
             id="durable.W010",
         )

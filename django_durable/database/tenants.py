@@ -7,6 +7,7 @@ so does async code, so the tenant does not follow a call the way a context varia
 from __future__ import annotations
 
 import asyncio
+import logging
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, nullcontext, suppress
@@ -18,6 +19,7 @@ from django.conf import settings
 from django.core.exceptions import SynchronousOnlyOperation
 from django.core.signals import setting_changed
 from django.db import connections
+from django.db.models import Model
 from django.dispatch import receiver
 
 from django_durable import compat
@@ -34,6 +36,12 @@ THREAD_IS_BUSY = (
     "The task was not sent, because its tenant is unknown while the thread for this request's synchronous "
     "code is busy. Send it with `await sync_to_async(task.delay)()`."
 )
+REQUEST_HAS_ENDED = (
+    "This task will run in the public schema, because the request that had the tenant has ended. Send it "
+    "inside `with tenant_context(request.tenant)`."
+)
+
+logger = logging.getLogger("django_durable.surroundings")
 
 
 class ActiveTenant(NamedTuple):
@@ -106,13 +114,21 @@ def _find_for_async_code() -> Tenants:
         return on_thread
     executor = compat.find_sync_executor()  # The middleware has run on its thread.
     try:
-        return {} if executor is None else executor.submit(get_active).result(MAX_WAIT_FOR_THREAD)
+        if executor is not None:
+            return executor.submit(get_active).result(MAX_WAIT_FOR_THREAD)
     except TimeoutError:
         raise SynchronousOnlyOperation(THREAD_IS_BUSY) from None
+    except RuntimeError:  # The thread has stopped.
+        pass
+    logger.warning(REQUEST_HAS_ENDED, extra={"event": "unknown_tenant"})
+    return {}
 
 
 def _includes_tenant(tenants: Tenants) -> bool:
-    return not all(is_public(each.tenant.schema_name) for each in tenants.values())
+    """Return whether code has activated one of these tenants. Each connection starts in the public schema."""
+    return any(
+        isinstance(each.tenant, Model) or not is_public(each.tenant.schema_name) for each in tenants.values()
+    )
 
 
 def _bind(function: Callable[P, R], tenants: Tenants) -> Callable[P, R]:

@@ -278,8 +278,26 @@ class ReferencePickler(pickle.Pickler):
     def reducer_override(self, value: Any) -> Any:
         if type(value) is Baseline:
             return value.reduce_whole()
+        if is_tenant(value):
+            # The active tenant accompanies every call, whatever the project's code has cached on it.
+            create, args, state = value.__reduce__()
+            kept = {name: each for name, each in state.items() if name == "_state" or _is_picklable(each)}
+            return create, args, kept
         reference = get_stored(value)
         return NotImplemented if reference is None else (_create_reference, (*reference, value._keeps_key))
+
+
+def is_tenant(value: object) -> bool:
+    """Return whether this is an instance of the project's tenant model for django-tenants."""
+    return issubclass(type(value), models.Model) and hasattr(type(value), "create_schema")
+
+
+def _is_picklable(value: object) -> bool:
+    try:
+        pickle.dumps(value)
+    except (AttributeError, TypeError, ValueError, pickle.PicklingError):
+        return False
+    return True
 
 
 def register() -> None:

@@ -29,11 +29,17 @@ if "OWN_CONTENT_TYPES" in os.environ:
     TENANT_APPS = [*TENANT_APPS, "django.contrib.contenttypes"]
 """
 MODELS = """
+import functools, threading
+
 from django.db import models
 from django_tenants.models import DomainMixin, TenantMixin
 
 class Client(TenantMixin):
     plan = models.TextField()
+
+    @functools.cached_property
+    def lock(self):
+        return threading.Lock()
 
 class Domain(DomainMixin): ...
 """
@@ -106,6 +112,30 @@ async def async_task():
 @shared_task
 def celery_task():
     return [describe()]
+
+@step
+def upgrade(tenant):
+    with tenant.lock:
+        tenant.plan += "+"
+        tenant.save()
+
+@step(isolated=True)
+def read_plans(tenant):
+    return [tenant.plan, connection.tenant.plan]
+
+@step(isolated=True)
+def read_plan():
+    return connection.tenant.plan
+
+@step
+async def aread_plan(tenant):
+    return tenant.plan
+
+@workflow
+def pass_tenant():
+    before = read_plans(connection.tenant)
+    upgrade(connection.tenant)
+    return [*before, aread_plan(connection.tenant), read_plan()]
 
 @workflow
 def read_plan_later():
@@ -237,6 +267,18 @@ report([(schema, get_result(timeout=1)) for schema, get_result in runs])
     assert len(results) == 8
     for schema, seen in results:
         assert set(seen) == {f"Pay to {schema}, {schema} plan, {schema} plan"}
+
+
+def test_a_run_can_pass_its_tenant_to_steps_and_cache_anything_on_it(shop):
+    source = """
+tenant = Client(schema_name="gold", plan="gold")
+tenant.save(verbosity=0)
+with tenant:
+    handle = pass_tenant.enqueue()
+worker()
+report(handle.result(timeout=0))
+"""
+    assert run(shop, source) == ["gold", "gold", "gold+", "gold+"]
 
 
 def test_a_run_that_wakes_up_sees_the_current_row_and_a_schema_needs_no_row(shop):

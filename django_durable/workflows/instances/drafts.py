@@ -36,7 +36,13 @@ from django_durable.payloads.baselines import (
     peek,
     set_baseline,
 )
-from django_durable.payloads.model_references import Reference, fetch_rows, get_loaded, list_key_names
+from django_durable.payloads.model_references import (
+    Reference,
+    fetch_rows,
+    get_loaded,
+    is_tenant,
+    list_key_names,
+)
 from django_durable.workflows.instances.tracking import Writes, locate
 
 
@@ -147,6 +153,8 @@ class Draft:
 
         self._needs_row = not is_fresh and self._has_row(baseline)
         fields = set(get_attnames(self.model).values()).difference(list_key_names(self.model))
+        if is_tenant(instance):
+            fields.discard("schema_name")  # django-tenants reads it at each switch, also for the reload.
         self._hidden_fields = fields if self._needs_row else set()
         # Async code can't compute a cached value again if that takes a query.
         self._hidden_caches = set() if user.is_async else self._list_outdated_caches(baseline)
@@ -448,8 +456,8 @@ def reload(wanted: Sequence[WantedRow]) -> None:
     is_tenant_active = not first.tenants or first.tenants == get_active()
     with nullcontext() if is_tenant_active else override(first.tenants):
         rows = fetch_rows(first.model, [each.key for each in wanted], first.using, deferred)
-    for each, row in zip(wanted, rows, strict=True):
-        each.receive(row)
+        for each, row in zip(wanted, rows, strict=True):  # Switching back may read one of these instances.
+            each.receive(row)
 
 
 def make_peers(instances: Iterable[Any]) -> None:
