@@ -46,6 +46,7 @@ from django_durable.workflows.processes.process import (
     is_task_process,
     is_terminated,
     pausing_timeouts,
+    wait_for_termination,
 )
 from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.runtime.driver import is_draining
@@ -116,4 +117,5 @@ __all__ = [
     "task_modules",
     "text_array",
     "transaction",
+    "wait_for_termination",
 ]

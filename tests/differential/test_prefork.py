@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import fcntl
 import signal
+import time
 from contextlib import closing
 
 import psutil
@@ -31,7 +32,7 @@ signals.worker_process_shutdown.connect(lambda **_: note("shutdown"), weak=False
 
 @app.task
 def quick():
-    assert threading.current_thread() is threading.main_thread()
+    assert threading.enumerate() == [threading.current_thread()] == [threading.main_thread()]
     note("quick")
 
 @app.task
@@ -151,6 +152,11 @@ def rebuild(self, way):
         elif way == "wait":
             child = wait.delay("child")
             child.get()
+        elif way == "send":
+            while True:
+                wait.apply_async(["later"], expires=0.001)
+                note("sent")
+                time.sleep(0.2)
         elif way == "handler":
             signal.signal(signal.SIGTERM, lambda *_: 1 / 0)
             note("handling")
@@ -166,6 +172,7 @@ def rebuild(self, way):
         query("SELECT 1")
         with transaction.atomic():
             self.update_state(state="CLEANING")
+        wait.delay("notified")
         note("released")
 
 @app.task
@@ -185,6 +192,7 @@ def stubborn():
         ("sleep", "locked", "SystemExit"),
         ("query", "locked", "SystemExit"),
         ("wait", "child", "SystemExit"),
+        ("send", "sent", "SystemExit"),
         ("swallow", "locked", "SystemExit"),
         ("handler", "handling", "ZeroDivisionError"),
     ],
@@ -202,6 +210,7 @@ def test_a_terminated_task_can_clean_up_and_stays_revoked(shop, server, way, rea
 
     assert shop.get_pids("locked") == shop.get_pids(error) == [process]
     assert process in shop.get_pids("shutdown")
+    assert len(shop.get_pids("notified")) == 1
     assert not shop.get_pids("quick")
     assert ("ZeroDivisionError" in worker.output) == (way == "handler")
     shop.send("assert app.AsyncResult('task').state == 'REVOKED'")
@@ -226,6 +235,26 @@ def test_only_the_signal_kill_denies_a_cancelled_task_its_cleanup(shop, pool, st
     shop.send(stop)
     until(lambda: is_gone(process))
     assert bool(shop.get_pids("released")) == cleans_up
+
+
+def test_a_terminated_task_that_is_resumed_before_its_process_has_ended_starts_again(shop):
+    shop.write("app/workflows.py", CLEANUP)
+    shop.send("stubborn.apply_async(task_id='task')")
+    shop.worker("--slots=1")
+    shop.wait_for("locked")
+    shop.send(
+        """
+from pathlib import Path
+
+from django_durable import control
+
+app.control.revoke("task", terminate=True)
+while "refused" not in Path("events").read_text():
+    time.sleep(0.05)
+control.resume("task")
+"""
+    )
+    until(lambda: len(shop.get_pids("locked")) == 2)
 
 
 def test_a_terminated_task_that_does_not_end_is_killed_and_its_worker_stays_healthy(shop):
@@ -258,6 +287,35 @@ def wait_in_c():
     program = subprocess.run("ulimit -c 0; kill -QUIT $$", shell=True)
     note(f"ended{failed, fork.exitcode, program.returncode}".replace(" ", ""))
 """
+
+
+def test_a_flood_of_sigquit_kills_nothing_and_reaches_a_task_that_has_used_an_event_loop(shop):
+    shop.write(
+        "app/workflows.py",
+        """
+        import asyncio, signal
+
+        async def handle_signals():
+            asyncio.get_running_loop().add_signal_handler(signal.SIGUSR2, print)
+
+        @app.task
+        def wait_after_loop():
+            asyncio.run(handle_signals())
+            wait.run("blocked")
+        """,
+    )
+    shop.send("wait_after_loop.delay()")
+    worker = shop.worker("--slots=1")
+    task = shop.wait_for("blocked")
+    processes = psutil.Process(worker.pid).children(recursive=True)
+    for _ in range(500):
+        for process in processes:
+            process.send_signal(signal.SIGQUIT)
+        time.sleep(0.001)
+    worker.says("in wait_after_loop")
+    shop.write("go", "")
+    assert shop.wait_for("finished") == task
+    assert not any(is_gone(each.pid) for each in processes)
 
 
 @pytest.mark.parametrize("options", [[], ["--processes=2"], ["--preload"]], ids=str)

@@ -27,6 +27,7 @@ from django_durable import compat
 from django_durable.core.debugger import skip_breakpoints
 from django_durable.core.os_signals import STOP_SIGNALS, fork_signals
 from django_durable.core.prefork import Recycling
+from django_durable.core.run import Fence
 from django_durable.core.stacks import StackReporter
 from django_durable.database import locks, routing, sessions, tenants
 from django_durable.database.connections import discard_connection
@@ -40,7 +41,7 @@ from django_durable.database.kept import (
 )
 from django_durable.database.losses import record_disruption
 from django_durable.database.shortages import close_orphaned_connections, requesting_connection
-from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
+from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout, Superseded
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import (
@@ -68,6 +69,7 @@ from django_durable.workflows.processes.process_loop import call_async
 from django_durable.workflows.processes.process_reports import ProcessReporter
 from django_durable.workflows.processes.process_tree import measure_resident_memory
 from django_durable.workflows.processes.worker_link import WorkerLink
+from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
@@ -95,6 +97,18 @@ def is_task_process() -> bool:
 def is_terminated() -> bool:
     """Return whether the worker has told this task process to end its call, because the run is cancelled."""
     return _is_terminated.is_set()
+
+
+def wait_for_termination(fence: Fence) -> None:
+    """In a task process whose call has lost its run, wait until the worker terminates or kills it.
+
+    Raise Superseded in code that a termination doesn't reach.
+    """
+    worker = _worker_link.get()
+    if worker is None or not worker.is_in_main_thread:
+        raise Superseded(fence)
+    while not is_terminated():
+        time.sleep(CHECK_INTERVAL)
 
 
 @contextmanager
@@ -167,7 +181,7 @@ def create_loan() -> Loan:
     This works both in a worker and in a task process.
     """
     worker = _worker_link.get()
-    if worker is None or worker.is_in_fork or threading.current_thread() is not threading.main_thread():
+    if worker is None or not worker.is_in_main_thread:
         return SlotLoan(enclosing_workflow())
     return ProcessLoan(worker)
 
@@ -227,7 +241,8 @@ class CallServer:
 
     def _note_signal(self, number: int, frame: FrameType | None) -> None:
         self._was_signalled = True
-        if self._terminate is not None and self._is_executing:
+        is_cleaning_up = isinstance(sys.exception(), Superseded)  # A call has already told it to stop.
+        if self._terminate is not None and self._is_executing and not is_cleaning_up:
             self._terminate(number, frame)
 
     def _read_notices(self, *_: object) -> None:

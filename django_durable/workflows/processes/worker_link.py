@@ -34,6 +34,11 @@ class WorkerLink:
         """
         return os.getpid() != self._pid
 
+    @property
+    def is_in_main_thread(self) -> bool:
+        """Whether the caller is on the thread that executes the worker's calls."""
+        return not self.is_in_fork and threading.current_thread() is threading.main_thread()
+
     def send(self, kind: Kind, payload: bytes = b"", *, preceded_by: bytes = b"") -> None:
         """Send a message to the worker, in one system call with any bytes in `preceded_by`."""
         if not self.is_in_fork:

@@ -76,6 +76,7 @@ def _cancel_runs(task_id: str, alias: str, termination: str | None) -> bool:
         if termination and running:
             with suppress(TransitionRefused):
                 control.cancel(running, reason=termination)
+                forget(task_id)  # The run may be resumed while its process is still cleaning up.
     for run in running if termination and not asks_for_prefork(get_app()) else ():
         if not any(get_time_limits(get_app().tasks.get(run.name))):
             logger.warning(RUNS_ON, run.name, task_id, extra={"event": "celery_not_terminated"})

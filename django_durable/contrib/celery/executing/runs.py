@@ -41,6 +41,7 @@ from django_durable.decorators import Enqueuer, Step, Workflow
 from django_durable.exceptions import (
     ConflictingWorkflow,
     Fail,
+    Superseded,
     UnknownWorkflow,
     WorkflowCancelled,
     WorkflowIDInUse,
@@ -75,7 +76,18 @@ def send(message: Message) -> None:
     elif attempt.outcome is None and message.id in attempt.successors:
         attempt.held.append(partial(enqueue, message, attempt.key, integration.insert_run))
     else:
-        keep_trying(partial(enqueue, message, attempt.key))
+        _enqueue_for_task(message, attempt.key)
+
+
+def _enqueue_for_task(message: Message, sender: str) -> None:
+    """Enqueue a message that a task sends. Once its run is cancelled, only its cleanup may send any."""
+    if not integration.is_terminated():
+        with suppress(Superseded):
+            keep_trying(partial(enqueue, message, sender))
+            return
+        # If that error began the task's cleanup, SystemExit would cut it short.
+        integration.wait_for_termination(integration.get_run_context().fence)
+    keep_trying(partial(enqueue, message, sender, integration.insert_run))
 
 
 def _enqueue_for_caller(message: Message) -> None:
