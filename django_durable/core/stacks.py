@@ -48,6 +48,8 @@ class StackReporter:
         _thread.start_new_thread(self._answer, ())
 
     def install(self) -> None:
+        if signal.getsignal(signal.SIGQUIT) == self._ring_if_replaced:
+            return
         signal.set_wakeup_fd(self._doorbell)
         signal.signal(signal.SIGQUIT, self._ring_if_replaced)
         signal.siginterrupt(signal.SIGQUIT, False)  # The blocked call carries on.
