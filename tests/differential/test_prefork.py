@@ -377,3 +377,26 @@ def test_no_process_survives_a_killed_worker(shop, options):
     pids |= {each.pid for each in psutil.Process(worker.pid).children(recursive=True)}
     worker.send(signal.SIGKILL)
     until(lambda: all(map(is_gone, pids)))
+
+
+def test_a_task_that_loses_its_claim_unknown_to_its_worker_does_not_wait_to_be_terminated(shop):
+    shop.write(
+        "app/workflows.py",
+        """
+        from unittest import mock
+
+        from django_durable.exceptions import Superseded
+
+        @app.task
+        def notify():
+            lost = Superseded(("run", None))  # as after a crash of the database that may have lost a commit
+            with mock.patch("django_durable.contrib.celery.executing.runs.enqueue", side_effect=lost):
+                try:
+                    quick.delay()
+                except Superseded:
+                    note("superseded")
+        """,
+    )
+    shop.send("notify.delay()")
+    shop.manage("run_queues", "--burst", "--slots=1")
+    assert shop.get_pids("superseded")

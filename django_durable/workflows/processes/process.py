@@ -27,7 +27,6 @@ from django_durable import compat
 from django_durable.core.debugger import skip_breakpoints
 from django_durable.core.os_signals import STOP_SIGNALS, fork_signals
 from django_durable.core.prefork import Recycling
-from django_durable.core.run import Fence
 from django_durable.core.stacks import StackReporter
 from django_durable.database import locks, routing, sessions, tenants
 from django_durable.database.connections import discard_connection
@@ -99,16 +98,14 @@ def is_terminated() -> bool:
     return _is_terminated.is_set()
 
 
-def wait_for_termination(fence: Fence) -> None:
-    """In a task process whose call has lost its run, wait until the worker terminates or kills it.
-
-    Raise Superseded in code that a termination doesn't reach.
-    """
+def wait_for_termination(seconds: float) -> bool:
+    """In a task process, give the worker time to terminate the current call. Return whether it has."""
     worker = _worker_link.get()
-    if worker is None or not worker.is_in_main_thread:
-        raise Superseded(fence)
-    while not is_terminated():
-        time.sleep(CHECK_INTERVAL)
+    if worker is not None and worker.is_in_main_thread:
+        deadline = time.monotonic() + seconds
+        while not is_terminated() and time.monotonic() < deadline:
+            time.sleep(CHECK_INTERVAL)
+    return is_terminated()
 
 
 @contextmanager

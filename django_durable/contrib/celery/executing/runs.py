@@ -53,6 +53,7 @@ from django_durable.workflows.calls.handle import Handle
 RECORDED_ATTEMPTS = 100  # after which a run starts a new history, because a task may retry forever
 KEEP_OWN_RUNS = timedelta(hours=1)  # retention of the internal runs that send a task or report its end
 CLOCK_TOLERANCE = 1.0  # seconds. If the clocks differ by less, an `eta` is stored exactly as it was given.
+TERMINATION_DELAY = 2.0  # seconds within which a worker notices that a run is cancelled
 NO_TIME_LIMITS = "Celery's time limits are ignored, because they need a system with fork(), such as Linux."
 
 logger = logging.getLogger("django_durable.celery")
@@ -82,11 +83,15 @@ def send(message: Message) -> None:
 def _enqueue_for_task(message: Message, sender: str) -> None:
     """Enqueue a message that a task sends. Once its run is cancelled, only its cleanup may send any."""
     if not integration.is_terminated():
-        with suppress(Superseded):
+        try:
             keep_trying(partial(enqueue, message, sender))
             return
-        # If that error began the task's cleanup, SystemExit would cut it short.
-        integration.wait_for_termination(integration.get_run_context().fence)
+        except Superseded as error:
+            superseded = error
+        # After a cancel, the task should get SystemExit instead. It isn't raised while this error is handled.
+        is_terminated = integration.wait_for_termination(TERMINATION_DELAY)
+        if not is_terminated:
+            raise superseded
     keep_trying(partial(enqueue, message, sender, integration.insert_run))
 
 
