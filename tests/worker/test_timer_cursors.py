@@ -149,7 +149,9 @@ def test_recovery_finds_the_runs_of_dead_workers_without_scanning_finished_runs(
         ]
         with record_reads() as reads:
             assert set(Recovery("default", lease=0).run_once().run_ids) == set(orphaned)
-    assert max(reads)[0] < 100, max(reads)
+    # The index of leases may still have dead entries for the workers of earlier tests.
+    of_runs = [(entries, index) for entries, index, _ in reads if index != "durable_lease"]
+    assert max(of_runs)[0] < 100, max(of_runs)
 
 
 def test_a_new_schedule_is_found_immediately_and_a_backdated_one_by_the_full_scan(work, clock):
