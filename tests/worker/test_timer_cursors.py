@@ -137,6 +137,8 @@ def test_queries_for_due_runs_skip_dead_rows_with_the_default_settings(work, set
 @pytest.mark.slow
 def test_recovery_finds_the_runs_of_dead_workers_without_scanning_finished_runs(monkeypatch):
     StillClock(monkeypatch, "maintenance.recovery")
+    with connection.cursor() as cursor:  # Earlier tests leave dead entries in the indexes of this table.
+        cursor.execute("TRUNCATE durable_executor CASCADE")
     Queue.objects.set("default")
     with old_horizon():
         for number in (2, 5):
@@ -149,9 +151,7 @@ def test_recovery_finds_the_runs_of_dead_workers_without_scanning_finished_runs(
         ]
         with record_reads() as reads:
             assert set(Recovery("default", lease=0).run_once().run_ids) == set(orphaned)
-    # The index of leases may still have dead entries for the workers of earlier tests.
-    of_runs = [(entries, index) for entries, index, _ in reads if index != "durable_lease"]
-    assert max(of_runs)[0] < 100, max(of_runs)
+    assert max(reads)[0] < 100, max(reads)
 
 
 def test_a_new_schedule_is_found_immediately_and_a_backdated_one_by_the_full_scan(work, clock):
