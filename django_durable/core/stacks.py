@@ -43,26 +43,27 @@ class StackReporter:
     """
 
     def __init__(self) -> None:
-        self._arrivals, self._doorbell = os.pipe()
-        os.set_blocking(self._doorbell, False)
-        _thread.start_new_thread(self._answer, ())
+        self._reader, self._wakeup_fd = os.pipe()
+        os.set_blocking(self._wakeup_fd, False)
+        _thread.start_new_thread(self._read_signals, ())
 
     def install(self) -> None:
-        if signal.getsignal(signal.SIGQUIT) == self._ring_if_replaced:
+        if signal.getsignal(signal.SIGQUIT) == self._handle_signal:
             return
-        signal.set_wakeup_fd(self._doorbell)
-        signal.signal(signal.SIGQUIT, self._ring_if_replaced)
+        signal.set_wakeup_fd(self._wakeup_fd)
+        signal.signal(signal.SIGQUIT, self._handle_signal)
         signal.siginterrupt(signal.SIGQUIT, False)  # The blocked call carries on.
 
-    def _ring_if_replaced(self, number: int, frame: FrameType | None) -> None:
-        current = signal.set_wakeup_fd(self._doorbell)
-        if current != self._doorbell:  # An event loop has replaced it, so the thread has missed the signal.
+    def _handle_signal(self, number: int, frame: FrameType | None) -> None:
+        current = signal.set_wakeup_fd(self._wakeup_fd)
+        # If an event loop has replaced the wakeup descriptor, the thread has missed this signal.
+        if current != self._wakeup_fd:
             signal.set_wakeup_fd(current)
             with suppress(BlockingIOError):
-                os.write(self._doorbell, bytes([number]))
+                os.write(self._wakeup_fd, bytes([number]))
 
-    def _answer(self) -> None:
-        while numbers := os.read(self._arrivals, 512):
+    def _read_signals(self) -> None:
+        while numbers := os.read(self._reader, 512):
             if signal.SIGQUIT in numbers:
                 # Logging from this thread would make it known to `threading`.
                 threading.Thread(target=log_stacks, name="durable-stacks", daemon=True).start()

@@ -279,7 +279,9 @@ def _overridden(
 
 def read_tenant_schema(headers: str) -> str | None:
     """Return the name of the schema that TenantContext activates for a run, or None for the public one."""
-    for hook, value in _list_hooks(json.loads(headers)) if tenants.is_installed() else ():
+    if not tenants.is_installed():
+        return None
+    for hook, value in _list_hooks(json.loads(headers)):
         if hasattr(hook, "activates_tenant") and not is_public(value):
             return str(value)
     return None

@@ -118,7 +118,7 @@ class CheckOwnership(Service):
         self._lost_at = {each: self._lost_at.get(each, now) for each in checked if each.fence not in owned}
         for execution in self._lost_at:
             execution.stop()
-        overdue = {each for each, lost_at in self._lost_at.items() if now - lost_at >= _get_patience(each)}
+        overdue = {each for each, lost_at in self._lost_at.items() if now - lost_at >= _get_stuck_after(each)}
         self._report({execution for execution in overdue if states[execution] == "sync"}, now)
         return INTERVAL
 
@@ -140,7 +140,7 @@ class CheckOwnership(Service):
             logger.error(ALL_STUCK, extra={"event": "all_slots_held", "slots": slots})
 
 
-def _get_patience(execution: Execution) -> float:
+def _get_stuck_after(execution: Execution) -> float:
     """Return the seconds after which a run that was told to stop counts as stuck."""
     context = execution.context
     has_process = context is not None and bool(context.process_calls)  # It may be cleaning up.

@@ -133,7 +133,8 @@ class ServedQueues(Service):
         self.queues: dict[str, ServedQueue] = {}
         self.paused_names: tuple[str, ...] = ()
         self.is_read = False
-        self.current_at = math.inf  # when the last successful read began. No poll precedes the first.
+        # When the last successful read began. It is infinite until the first, which any poll waits for.
+        self.current_at = math.inf
         self._read_at = -math.inf
         self._missing: set[str] = set()
         self._slow: set[str] = set()

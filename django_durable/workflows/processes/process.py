@@ -196,7 +196,7 @@ class CallServer:
         self._calls = 0
         self._is_reused = False
         self._is_executing = False
-        self._terminate: Interruption | None = None
+        self._termination: Interruption | None = None
         self._was_signalled = False
         self._is_retiring = False
 
@@ -239,8 +239,8 @@ class CallServer:
     def _note_signal(self, number: int, frame: FrameType | None) -> None:
         self._was_signalled = True
         is_cleaning_up = isinstance(sys.exception(), Superseded)  # A call has already told it to stop.
-        if self._terminate is not None and self._is_executing and not is_cleaning_up:
-            self._terminate(number, frame)
+        if self._termination is not None and self._is_executing and not is_cleaning_up:
+            self._termination(number, frame)
 
     def _read_notices(self, *_: object) -> None:
         while (message := self._notices.receive(0)) is not None:
@@ -248,7 +248,7 @@ class CallServer:
                 cut_kept_connections(*pickle.loads(message.payload))
             elif message.kind == Kind.TERMINATE:
                 _is_terminated.set()
-                self._terminate = Interruption(SystemExit(TERMINATED), time.monotonic())
+                self._termination = Interruption(SystemExit(TERMINATED), time.monotonic())
                 signal.raise_signal(signal.SIGTERM)  # The code may have its own handler.
 
     @contextmanager

@@ -88,7 +88,8 @@ def _enqueue_for_task(message: Message, sender: str) -> None:
             return
         except Superseded as error:
             superseded = error
-        # After a cancel, the task should get SystemExit instead. It isn't raised while this error is handled.
+        # After a cancel, the task should get SystemExit instead of this error. Wait outside the except
+        # clause, because SystemExit isn't raised in code that is handling Superseded.
         is_terminated = integration.wait_for_termination(TERMINATION_DELAY)
         if not is_terminated:
             raise superseded
