@@ -260,6 +260,47 @@ def test_customized_log_handlers_get_each_line_from_an_isolated_process_once(pro
     assert (project.folder / "replaced.log").read_text().split() == ["late", "lost"]
 
 
+def test_a_log_handler_with_its_own_handle_method_runs_in_the_worker(project, enqueue):
+    project.write(
+        "app/workflows.py",
+        """
+        class Direct(logging.Handler):
+            def handle(self, record):
+                place = "process" if record.process == os.getpid() else "worker"
+                with open("direct.log", "a") as file:
+                    print(record.getMessage(), place, file=file)
+
+        logging.getLogger("shop").addHandler(Direct())
+
+        def work():
+            logging.getLogger("shop").error("lost")
+        """,
+    )
+    enqueue()
+    project.manage("run_queues", "--burst")
+    assert (project.folder / "direct.log").read_text() == "lost worker\n"
+
+
+def test_a_log_filter_that_raises_does_not_fail_an_isolated_step(server, project, enqueue):
+    project.write(
+        "app/workflows.py",
+        """
+        handler = logging.FileHandler("shop.log")
+        handler.addFilter(lambda record: record.customer)
+        logging.getLogger("shop").addHandler(handler)
+
+        def work():
+            logging.getLogger("shop").error("anonymous")
+            logging.getLogger("shop").error("known", extra={"customer": "acme"})
+        """,
+    )
+    enqueue()
+    output = project.manage("run_queues", "--burst")
+    assert "--- Logging error ---" in output
+    assert (project.folder / "shop.log").read_text() == "known\n"
+    assert server.query("SELECT status FROM durable_workflow_status") == [("SUCCESS",)]
+
+
 def test_a_log_filter_added_at_process_start_can_read_thread_locals_set_by_the_job(project, enqueue):
     project.write(
         "app/workflows.py",
