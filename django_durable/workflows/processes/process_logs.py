@@ -68,26 +68,16 @@ def _walk_loggers(name: str) -> Iterator[logging.Logger]:
 def _identify_handlers(owner: logging.Logger) -> dict[str, logging.Handler]:
     """Return a logger's handlers, keyed by a description that is the same in every process."""
     handlers: dict[str, logging.Handler] = {}
-    for attached in owner.handlers.copy():
-        diversion = _get_diversion(attached)
-        handler = attached if diversion is None else diversion.handler
+    for handler in owner.handlers.copy():
         formatter = handler.formatter
         if isinstance(formatter, PreparedFormatter):
             formatter = formatter.original
-        classes = [type(each).__name__ for each in (handler, formatter, *_get_own_filters(handler))]
+        classes = [type(each).__name__ for each in (handler, formatter, *handler.filters)]
         key = f"{owner.name} {handler.name or handler!r} {handler.level} {classes}"
         while key in handlers:
             key += "+"
-        handlers[key] = attached
+        handlers[key] = handler
     return handlers
-
-
-def _get_own_filters(handler: logging.Handler) -> list[Any]:
-    return [each for each in handler.filters if not isinstance(each, Diversion)]
-
-
-def _get_diversion(handler: logging.Handler) -> Diversion | None:
-    return next((each for each in handler.filters if isinstance(each, Diversion)), None)
 
 
 def _prepare_for_formatter(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord:
@@ -121,13 +111,9 @@ class LogSender:
         for owner in compat.get_loggers():
             for handler in owner.handlers.copy():
                 if type(handler).handle is not logging.Handler.handle:
-                    owner.removeHandler(handler)  # It may ignore filters, so the worker's copy does it all.
-                elif type(handler).filter is not logging.Handler.filter:
-                    stand_in = logging.Handler(handler.level)  # Its filter() could bypass a diversion.
-                    stand_in.addFilter(Diversion(self, handler))
-                    owner.handlers[owner.handlers.index(handler)] = stand_in
-                elif _get_diversion(handler) is None:
-                    handler.filters.insert(0, Diversion(self, handler))
+                    owner.removeHandler(handler)  # It may do anything, so the worker's copy does it all.
+                else:
+                    handler.handle = Diversion(self, handler)  # type: ignore[method-assign]
             if owner is logging.root or not owner.propagate:
                 owner.addHandler(ForwardingHandler(self, owner))
         self.record_keys()
@@ -139,8 +125,8 @@ class LogSender:
         """
         for owner in compat.get_loggers():
             for key, handler in _identify_handlers(owner).items():
-                if diversion := _get_diversion(handler):
-                    diversion.keys[key] = owner.name
+                if isinstance(handler.handle, Diversion):
+                    handler.handle.keys[key] = owner.name
                     self.diverted.setdefault(owner.name, set()).add(key)
 
     def send(self, record: logging.LogRecord, **delivery: object) -> None:
@@ -163,43 +149,39 @@ class LogSender:
 
 
 class Diversion:
-    """A filter that sends a handler's output to the worker, instead of letting the handler emit it.
+    """Replaces one handler's `handle()`, and sends its output to the worker instead of emitting it.
 
     The handler stays in place, so the project's code can still change its level, filters and formatter.
     """
 
     def __init__(self, sender: LogSender, handler: logging.Handler) -> None:
-        self.handler = handler
+        self._handler = handler
         self.keys: dict[str, str] = {}  # handler key -> logger name
         self._sender = sender
 
-    def filter(self, record: logging.LogRecord) -> bool:
+    def __call__(self, record: logging.LogRecord) -> bool:
         try:
-            accepted = apply_filters(self.handler, record)
+            accepted = apply_filters(self._handler, record)
             if accepted:
                 self._sender.send(accepted, handler=self.keys, text=self._format(accepted))
         except Exception:
-            self.handler.handleError(record)
+            self._handler.handleError(record)
         return False
 
     def _format(self, record: logging.LogRecord) -> str | None:
         """Return the formatter's text, or None if the worker has to format the record."""
-        if self.handler.formatter is None:
+        if self._handler.formatter is None:
             return None
         try:
-            text = self.handler.formatter.format(_prepare_for_formatter(self.handler, record))
+            text = self._handler.formatter.format(_prepare_for_formatter(self._handler, record))
         except Exception:  # It may need a field that emit() adds. Otherwise, the worker reports the error.
             return None
         return text if isinstance(text, str) else None
 
 
 def apply_filters(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord | None:
-    """Return the record as the handler's own filters leave it, or None if they reject it."""
-    filterer: logging.Filterer = handler
-    if _get_diversion(handler) is not None:
-        filterer = logging.Filterer()
-        filterer.filters = _get_own_filters(handler)
-    result: object = filterer.filter(record)
+    """Return the record as the handler's filters leave it, or None if they reject it."""
+    result: object = handler.filter(record)
     if isinstance(result, logging.LogRecord):  # Since Python 3.12, a filter can replace the record.
         return result
     return record if result else None
