@@ -2,7 +2,7 @@
 
 The worker's SQL either skips a locked row, or times out quickly and is retried later. Meanwhile, the blocked
 run *steps aside*: it closes its connections and lets another run use its worker slot. It can't do that while
-it needs a connection, as in an atomic step.
+it needs a connection, as in an atomic step. `worker.pool.threads.ThreadSlot` has all the rules.
 """
 
 from __future__ import annotations
@@ -11,9 +11,10 @@ import logging
 import threading
 import time
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import contextmanager
+from enum import Enum
 from itertools import count
-from typing import NamedTuple, Protocol, TypeVar
+from typing import NamedTuple, TypeVar
 
 from django.db import Error, connections
 
@@ -33,13 +34,30 @@ WAITING = "%s is waiting for a row that is locked by an open transaction%s. It w
 logger = logging.getLogger("django_durable.worker")
 
 
-class Pool(Protocol):
-    """The interface of a thread pool that can start other work while one of its threads waits for a lock."""
+class Reason(Enum):
+    """What a run waits for when it gives up its slot."""
 
-    size: int
-    aside: int
+    LOCK = "lock"
+    TASK = "task"  # the result of a Celery task, which may need the slot to start
 
-    def step_aside(self) -> AbstractContextManager[None]: ...
+
+class Slot:
+    """A run's worker slot, for the length of one wait. This base class does nothing, as outside a worker."""
+
+    @property
+    def waiting_per_slot(self) -> float:
+        """The number of runs that are waiting without a slot, divided by the number of slots."""
+        return 0.0
+
+    def leave(self) -> int:
+        """Let another run use the slot, if the rules allow it. A wait for a task calls this at each poll.
+
+        Return 0 if the run keeps its slot. Otherwise return how many runs are now waiting without one.
+        """
+        return 0
+
+    def come_back(self, timeout: float | None = None) -> None:
+        """Wait for a slot if the run has left its own. After `timeout` seconds, continue without one."""
 
 
 class Holder(NamedTuple):
@@ -64,22 +82,29 @@ _local = threading.local()
 _reports: dict[tuple[str, str], tuple[float, str | None]] = {}  # the time of the last check, and the holder
 
 
-def join_pool(pool: Pool) -> None:
-    """Register this thread as part of `pool`, so that it can give up its slot while it waits for a lock."""
-    _local.pool = pool
+def set_slot_factory(factory: Callable[[Reason, bool], Slot]) -> None:
+    """Let this thread give up its slot while it waits. `factory` gets the arguments of `create_slot()`."""
+    _local.slot_factory = factory
 
 
-def get_slot_pool() -> Pool | None:
-    return getattr(_local, "pool", None)
+def _has_slot() -> bool:
+    return hasattr(_local, "slot_factory")
 
 
-def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
-    """Return a context manager that frees this thread's worker slot for another run during a long wait."""
-    pool = get_slot_pool()
-    # Limit the number of child processes that waiting runs keep alive.
-    if pool is None or (keeps_process and pool.aside >= pool.size):
-        return nullcontext()
-    return pool.step_aside()
+def create_slot(reason: Reason, *, keeps_process: bool = False) -> Slot:
+    """Return this thread's `Slot` for one wait. `keeps_process` says that the run waits in a task process."""
+    return _local.slot_factory(reason, keeps_process) if _has_slot() else Slot()
+
+
+@contextmanager
+def step_aside() -> Iterator[None]:
+    """Free this thread's worker slot for another run, if possible, while the block waits for a lock."""
+    slot = create_slot(Reason.LOCK)
+    try:
+        slot.leave()
+        yield
+    finally:
+        slot.come_back()
 
 
 @contextmanager
@@ -114,11 +139,10 @@ def retry_while_locked(
     if connections[using].in_atomic_block:
         with short_lock_waits(None):
             return attempt()
-    pool = get_slot_pool()
     began = time.monotonic()
     for failures in count(1):
         try:
-            with short_lock_waits(None if pool is None else using):
+            with short_lock_waits(using if _has_slot() else None):
                 return attempt()
         except Error as error:
             if not is_own_timeout(error):
@@ -126,7 +150,7 @@ def retry_while_locked(
         if time.monotonic() - began > LONG_LOCK:
             report_lock("Run", run_id, using)
         # Each attempt takes a slot for PATIENCE. However many runs wait, leave half the time to others.
-        share = 0.0 if pool is None else 2 * PATIENCE * pool.aside / pool.size
+        share = 2 * PATIENCE * create_slot(Reason.LOCK).waiting_per_slot
         with step_aside():
             time.sleep(BACKOFF.delay(failures) + share)
         check()  # This may raise an exception to stop retrying.

@@ -87,7 +87,7 @@ def test_tasks_waiting_for_other_tasks_all_finish_even_if_they_outnumber_the_wor
 
 
 def test_the_health_check_reports_a_worker_with_too_many_tasks_waiting_for_results(shop, server):
-    shop.write("app/models.py", "from django_durable.workflows.runtime import loans; loans.MAX_COSTLY = 2")
+    shop.write("app/models.py", "from django_durable.worker.pool import threads; threads.MAX_COSTLY = 2")
     shop.write("settings.py", "DURABLE = {'LEASE': 10}")
     run(shop, "for _ in range(3): wait.delay('task')")
     find_problems = """

@@ -11,14 +11,16 @@ import logging
 import threading
 import time
 from collections import deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import Executor, Future
-from contextlib import contextmanager
+from contextlib import ExitStack
 from functools import partial
 from typing import Any, Generic, ParamSpec, TypeVar
 
 from django.db import connections
 
+from django_durable.compat import call_despite_loop
+from django_durable.core.obstacles import Obstacle
 from django_durable.core.run import Run
 from django_durable.database import locks, retry, tenants
 from django_durable.database.kept import (
@@ -37,6 +39,13 @@ P = ParamSpec("P")
 R = TypeVar("R")
 T = TypeVar("T")
 
+# How many runs may wait for a task if they keep a process or a connection, unless there are more slots.
+MAX_COSTLY = 32
+REFUSED = (
+    "Run %s is waiting for a task and keeps its slot, because %d other runs are already waiting. The task "
+    "may not start until you add a worker."
+)
+
 logger = logging.getLogger("django_durable.worker")
 
 
@@ -44,7 +53,7 @@ class ThreadPool(Generic[T]):
     """A pool of up to `size` threads, started on demand, that call `handle(item)` for each queued item.
 
     It differs from `ThreadPoolExecutor` in two ways. Idle threads close their database connections, and a
-    thread that waits for a lock in `step_aside()` doesn't count toward `size`.
+    thread that has left its `ThreadSlot` doesn't count toward `size`.
     """
 
     def __init__(
@@ -107,21 +116,6 @@ class ThreadPool(Generic[T]):
         for thread in self._threads.copy():
             thread.join(max(0.0, deadline - time.monotonic()))
         return not any(thread.is_alive() for thread in self._threads.copy())
-
-    @contextmanager
-    def step_aside(self) -> Iterator[None]:
-        """If possible, let another thread replace this one while the block waits for a lock."""
-        can_leave = False
-        if self.aside < locks.MAX_BLOCKED:
-            can_leave = close_spare_connections()  # False if the run depends on one of them
-        if not can_leave:
-            yield
-            return
-        self.leave_place()
-        try:
-            yield
-        finally:
-            self.take_place()
 
     def is_full(self) -> bool:
         """Return whether no thread is idle or can be added, so that a new item would have to wait."""
@@ -202,7 +196,7 @@ class ThreadPool(Generic[T]):
         woken = threading.Event()
         try:
             hosting.adopt_thread()
-            locks.join_pool(self)
+            locks.set_slot_factory(partial(ThreadSlot, self))
             self._handle_items(woken)
         except (Exception, SystemExit):  # A thread has no caller that could handle the error.
             name = threading.current_thread().name
@@ -261,6 +255,86 @@ class ThreadPool(Generic[T]):
                 break
             close_idle_connections(expects_run=woken.is_set() or self._sleeping[-1:] == [woken])
         woken.wait()
+
+
+class ThreadSlot(locks.Slot):
+    """A thread's place in its pool. It decides whether a waiting run gives that up.
+
+    A run leaves its slot if fewer runs than this are already waiting without one, for either reason:
+
+        The run is in               Waiting for a lock    Waiting for a task
+        a thread                    MAX_BLOCKED           MAX_BLOCKED
+        a thread, and connected     never                 MAX_COSTLY
+        a reused process            one per slot          MAX_COSTLY
+        a reused one, connected     never                 MAX_COSTLY
+        a process of its own        never                 MAX_COSTLY
+
+    "Connected" means that it can't close a connection, as in a transaction. MAX_COSTLY is raised to one per
+    slot. A run that waits for a task keeps its slot while the pool has a free one. A task process doesn't
+    ask in the "never" cases: see `RemoteSlot`.
+    """
+
+    def __init__(self, pool: ThreadPool[Any], reason: locks.Reason, keeps_process: bool) -> None:
+        self._pool = pool
+        self._reason = reason
+        self._keeps_process = keeps_process
+        self._context = enclosing_workflow()
+        self._has_left = False
+        self._refusal: ExitStack | None = None
+
+    @property
+    def waiting_per_slot(self) -> float:
+        return self._pool.aside / self._pool.size
+
+    def leave(self) -> int:
+        if self._has_left:
+            call_despite_loop(close_spare_connections)  # The wait may have opened one again.
+            return self._pool.aside
+        is_for_lock = self._reason is locks.Reason.LOCK
+        may_leave = self._prepare_for_lock() if is_for_lock else self._prepare_for_task()
+        if not may_leave:
+            return 0
+        self._pool.leave_place()
+        self._has_left = True
+        return self._pool.aside
+
+    def come_back(self, timeout: float | None = None) -> None:
+        self._withdraw_refusal()
+        if self._has_left:
+            self._pool.take_place(timeout)
+            self._has_left = False
+
+    def _prepare_for_lock(self) -> bool:
+        """Return whether the run may leave to wait for a lock. If so, its connections are now closed."""
+        if self._pool.aside >= locks.MAX_BLOCKED:
+            return False
+        if self._keeps_process and self._pool.aside >= self._pool.size:
+            return False
+        return close_spare_connections()
+
+    def _prepare_for_task(self) -> bool:
+        """Return whether the run should leave to wait for a task, and report it if it should but may not."""
+        pool = self._pool
+        if self._context is None or not pool.is_full():
+            self._withdraw_refusal()
+            return False
+        # It may leave even with a connection: if waiting runs held all slots, their tasks could never start.
+        keeps_connection = not call_despite_loop(close_spare_connections)
+        is_costly = keeps_connection or self._keeps_process
+        max_waiting = max(MAX_COSTLY, pool.size) if is_costly else locks.MAX_BLOCKED
+        if pool.aside < max_waiting:
+            self._withdraw_refusal()
+            return True
+        if self._refusal is None:
+            self._refusal = ExitStack()
+            self._refusal.enter_context(self._context.waiting_for(Obstacle.TASK))
+            logger.warning(REFUSED, self._context.run.id, pool.aside, extra={"event": "too_many_waits"})
+        return False
+
+    def _withdraw_refusal(self) -> None:
+        if self._refusal is not None:
+            self._refusal.close()
+            self._refusal = None
 
 
 class SerialExecutor(Executor):

@@ -25,8 +25,8 @@ class Kind(IntEnum):
     ENVIRONMENT = auto()  # an Environment, before the first call and whenever it has changed
     CALL = auto()  # an IsolatedCall
     DISCONNECT = auto()  # Others are waiting for a database connection.
-    HAS_SLOT = auto()  # the answer to WANTS_SLOT and ENDS_LOAN
-    LENDERS = auto()  # the answer to OFFERS_SLOT: what `Loan.offer()` has returned
+    HAS_SLOT = auto()  # the answer to WANTS_SLOT
+    WAITING_RUNS = auto()  # the answer to LEAVES_SLOT: what `Slot.leave()` has returned
     ROWS = auto()  # the answer to QUERY: what `Reporter.fetch()` has returned or raised
     MEMORY_LIMIT = auto()  # in megabytes, or 0 for none; sent to the supervisor on the lifeline
     FAILOVER = auto()  # a database and a time; sent on the log socket, and announced with a signal
@@ -36,10 +36,8 @@ class Kind(IntEnum):
     STARTED = auto()  # its process id. The call's timeout begins.
     WANTS_CONNECTION = auto()
     STOPS_WAITING = auto()  # for a connection
-    LEAVES_SLOT = auto()  # It is waiting for a lock.
-    WANTS_SLOT = auto()
-    OFFERS_SLOT = auto()  # It is waiting for a task.
-    ENDS_LOAN = auto()  # the seconds that it waits for a slot
+    LEAVES_SLOT = auto()  # a Reason
+    WANTS_SLOT = auto()  # that Reason, and the timeout of `Slot.come_back()`
     PAUSES_TIMEOUT = auto()
     RESUMES_TIMEOUT = auto()
     REPORT = auto()  # the Change that stores a value of progress()

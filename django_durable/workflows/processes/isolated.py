@@ -25,8 +25,9 @@ from django.db import Error
 
 from django_durable import exceptions
 from django_durable.core.obstacles import Obstacle
-from django_durable.database import locks, logins, tenants
+from django_durable.database import logins, tenants
 from django_durable.database.kept import close_all, close_spare_connections, lend_connections
+from django_durable.database.locks import Reason, create_slot
 from django_durable.database.losses import get_last_disruption
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES
 from django_durable.database.schemas import run_tenant
@@ -51,13 +52,12 @@ from django_durable.workflows.processes.supervision import Exit
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.runtime.driver import is_draining, is_eager, record_loss
-from django_durable.workflows.runtime.loans import SlotLoan
 from django_durable.workflows.runtime.threads import wait_uncancellable
 
 # The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
 ASYNC_PROCESSES = 8
 # These messages may follow each other too closely for a wait for the next one to time out.
-FREQUENT = (Kind.OFFERS_SLOT, Kind.REPORT, Kind.QUERY)
+FREQUENT = (Kind.LEAVES_SLOT, Kind.REPORT, Kind.QUERY)
 SIGNALLED = "failed after a stop signal had reached all of its processes"
 NO_FORK_SERVER = (
     "has no process, because the fork server could not load the project or was killed (its error is in the "
@@ -300,8 +300,8 @@ class ProcessCall:
         self._soft_timeout = target.limits.soft_timeout or math.inf  # infinite once it has been signalled
         self._seconds_used: list[float] = []  # at each pause of the timeouts that hasn't ended
         self._connection_waits: list[ExitStack] = []
-        self._aside: ExitStack | None = None  # None unless the call has ever left its slot
-        self._loan = SlotLoan(self._context, keeps_process=True)
+        self._slots = {reason: create_slot(reason, keeps_process=True) for reason in Reason}
+        self._may_have_left_slot = False
 
     def run(self, pickled: bytes, may_clean_up: Callable[[], bool] | None) -> ProcessEnding:
         """Send the pickled call to the task process, and return how it ended.
@@ -331,9 +331,10 @@ class ProcessCall:
                 last_messages = pool.remove(process)
                 self._replies.update(last_messages)  # The result may have arrived just now.
             running.remove(self)
-            for wait in filter(None, [*self._connection_waits, self._aside]):
+            for wait in self._connection_waits:
                 wait.close()
-            self._loan.end(timeout=0)
+            self._slots[Reason.LOCK].come_back()
+            self._slots[Reason.TASK].come_back(timeout=0)
         return self._conclude(Exit(0) if is_kept else process.exit, is_late=not is_on_time)
 
     def _wait_for(self, *kinds: Kind, deadline: float = math.inf) -> bool:
@@ -376,20 +377,16 @@ class ProcessCall:
             case Kind.STOPS_WAITING if self._connection_waits:
                 self._connection_waits.pop().close()
             case Kind.LEAVES_SLOT:
-                self._aside = ExitStack()
-                self._aside.enter_context(locks.step_aside(keeps_process=True))
-            case Kind.WANTS_SLOT if self._aside is not None:
+                reason = pickle.loads(message.payload)
+                waiting = self._slots[reason].leave()
+                if waiting or reason is Reason.LOCK:
+                    self._may_have_left_slot = True
+                self._process.send(ChannelMessage(Kind.WAITING_RUNS, b"%d" % waiting))
+            case Kind.WANTS_SLOT:
+                reason, timeout = pickle.loads(message.payload)
                 asked = time.monotonic()
-                self._aside.close()
+                self._slots[reason].come_back(timeout)
                 self._began += time.monotonic() - asked  # The code isn't to blame for that wait.
-                self._process.send(ChannelMessage(Kind.HAS_SLOT))
-            case Kind.OFFERS_SLOT:
-                lenders = self._loan.offer()
-                self._process.send(ChannelMessage(Kind.LENDERS, b"%d" % lenders))
-            case Kind.ENDS_LOAN:
-                asked = time.monotonic()
-                self._loan.end(float(message.payload))
-                self._began += time.monotonic() - asked
                 self._process.send(ChannelMessage(Kind.HAS_SLOT))
             case Kind.PAUSES_TIMEOUT:
                 self._seconds_used.append(time.monotonic() - self._began)
@@ -413,7 +410,7 @@ class ProcessCall:
         """Wait until the process is ready for another call or has exited. Return whether it is ready."""
         process = self._process
         # If the call has left its slot, the run that took it may have started one process too many.
-        if Kind.READY in self._replies and self._aside is None and not self._loan.was_lent:
+        if Kind.READY in self._replies and not self._may_have_left_slot:
             has_logged = bool(self._replies[Kind.READY])
             if has_logged:
                 self._wait_for_logs()

@@ -67,16 +67,10 @@ from django_durable.workflows.processes.process_logs import LogSender, adopt_lev
 from django_durable.workflows.processes.process_loop import call_async
 from django_durable.workflows.processes.process_reports import ProcessReporter
 from django_durable.workflows.processes.process_tree import measure_resident_memory
-from django_durable.workflows.processes.worker_link import WorkerLink
+from django_durable.workflows.processes.worker_link import RemoteSlot, WorkerLink
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime import hosting
-from django_durable.workflows.runtime.context import (
-    WorkflowContext,
-    enclosing_workflow,
-    running_workflow,
-    step_here,
-)
-from django_durable.workflows.runtime.loans import Loan, SlotLoan
+from django_durable.workflows.runtime.context import WorkflowContext, running_workflow, step_here
 
 TERMINATED = signal.SIGTERM - 256  # the code of SystemExit in a terminated call, as on Celery
 SOFT_TIMEOUT = "{} reached its soft timeout of {:g} s"
@@ -152,35 +146,14 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
     server.shut_down()
 
 
-class ProcessLoan:
-    """Lends a task's worker slot to other runs while the task waits.
-
-    The task is in a separate process, so this class sends messages to the worker.
-    """
-
-    def __init__(self, worker: WorkerLink) -> None:
-        self._worker = worker
-        self._is_offered = False
-
-    def offer(self) -> int:
-        self._is_offered = True
-        return int(self._worker.ask(Kind.OFFERS_SLOT, Kind.LENDERS))
-
-    def end(self, timeout: float) -> None:
-        if self._is_offered:
-            self._is_offered = False
-            self._worker.ask(Kind.ENDS_LOAN, Kind.HAS_SLOT, b"%f" % timeout)
-
-
-def create_loan() -> Loan:
-    """Return a `Loan`, with which the current run can free its worker slot while it waits for a task.
-
-    This works both in a worker and in a task process.
-    """
+def create_loan() -> locks.Slot:
+    """Return the `Slot` that the current run can give up while it waits for a task, in any process."""
+    if not is_task_process():
+        return locks.create_slot(locks.Reason.TASK)
     worker = _worker_link.get()
     if worker is None or not worker.is_in_main_thread:
-        return SlotLoan(enclosing_workflow())
-    return ProcessLoan(worker)
+        return locks.Slot()
+    return RemoteSlot(worker, locks.Reason.TASK)
 
 
 class CallServer:
@@ -311,7 +284,7 @@ class CallServer:
         if self._calls == 1:
             self._logs.install()
             if self._is_reused:
-                locks.join_pool(self._worker)
+                locks.set_slot_factory(lambda reason, _: RemoteSlot(self._worker, reason))
                 hosting.call_project_code(process_started.send_robust, None, isolated=False)
                 hosting.clean_up(None)
                 self._install_handlers()

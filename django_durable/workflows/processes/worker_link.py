@@ -3,21 +3,19 @@
 from __future__ import annotations
 
 import os
+import pickle
 import socket
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 from django_durable.database.kept import close_spare_connections
+from django_durable.database.locks import Reason, Slot
 from django_durable.workflows.processes.channel import ChannelMessage, Inbox, Kind
 
 
 class WorkerLink:
     """The connection through which a task process sends messages to its worker."""
-
-    # This class implements `database.locks.Pool`, so that a wait for a lock can free the worker's slot.
-    size = 1
-    aside = 0
 
     def __init__(self, channel: socket.socket) -> None:
         self.inbox = Inbox(channel)
@@ -62,16 +60,26 @@ class WorkerLink:
         finally:
             self.send(Kind.STOPS_WAITING)
 
-    @contextmanager
-    def step_aside(self) -> Iterator[None]:
-        is_disconnected = False
-        if not self.is_in_fork:
+
+class RemoteSlot(Slot):
+    """The slot of the worker's thread that waits for this process. That thread's `ThreadSlot` decides."""
+
+    def __init__(self, worker: WorkerLink, reason: Reason) -> None:
+        self._worker = worker
+        self._reason = reason
+        self._has_asked = False
+
+    def leave(self) -> int:
+        if self._worker.is_in_fork:
+            return 0
+        if self._reason is Reason.LOCK:
             is_disconnected = close_spare_connections()
-        if not is_disconnected:
-            yield
-            return
-        self.send(Kind.LEAVES_SLOT)
-        try:
-            yield
-        finally:
-            self.ask(Kind.WANTS_SLOT, Kind.HAS_SLOT)
+            if not is_disconnected:
+                return 0
+        self._has_asked = True
+        return int(self._worker.ask(Kind.LEAVES_SLOT, Kind.WAITING_RUNS, pickle.dumps(self._reason)))
+
+    def come_back(self, timeout: float | None = None) -> None:
+        if self._has_asked:
+            self._has_asked = False
+            self._worker.ask(Kind.WANTS_SLOT, Kind.HAS_SLOT, pickle.dumps((self._reason, timeout)))

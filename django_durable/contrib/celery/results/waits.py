@@ -69,7 +69,7 @@ class ResultWait:
         self._deadline = self._began + (math.inf if timeout is None else timeout)
         self._on_interval = on_interval
         self._is_in_transaction = has_atomic_block()
-        self._loan = integration.create_loan()
+        self._slot = integration.create_loan()
         self._lenders = 0  # how many of the worker's runs have lent their slots; 0 unless this one has
 
     def __enter__(self) -> Self:
@@ -90,7 +90,7 @@ class ResultWait:
         if self._on_interval is not None:
             self._on_interval()
         if time.monotonic() - self._began >= LONGEST_PAUSE:
-            self._lenders = self._loan.offer()
+            self._lenders = self._slot.leave()
             self._close_connections()
 
     def pause(self) -> None:
@@ -123,7 +123,7 @@ class ResultWait:
             self._close_connections()
         finally:
             self._lenders = 0
-            self._loan.end(0 if is_urgent else min(self.seconds_left, MAX_WAIT_FOR_SLOT))
+            self._slot.come_back(0 if is_urgent else min(self.seconds_left, MAX_WAIT_FOR_SLOT))
 
     def _close_connections(self) -> None:
         if self._lenders:  # The run that has the slot needs the connection too.
