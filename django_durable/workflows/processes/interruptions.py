@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import signal
+import sys
 import threading
 import time
 from collections.abc import Iterator
@@ -13,9 +14,11 @@ from types import FrameType
 from django.db import transaction
 
 from django_durable.database.connections import cancel_queries
+from django_durable.exceptions import Superseded
 
 SHORTEST_ALARM = 0.001  # seconds
 LONGEST_POSTPONEMENT = 0.5  # seconds that an interruption waits for atomic() to begin or end a transaction
+TERMINATED = signal.SIGTERM - 256  # the code of SystemExit in a terminated call, as on Celery
 
 was_interrupted = threading.Event()  # whether an exception has been raised, perhaps inside a library
 
@@ -44,6 +47,37 @@ class Interruption:
     def postpone(self) -> None:
         signal.signal(signal.SIGALRM, self)
         signal.setitimer(signal.ITIMER_REAL, SHORTEST_ALARM)
+
+
+class Termination:
+    """Raises SystemExit in the current call, once the worker has asked for that."""
+
+    def __init__(self) -> None:
+        self._interruption: Interruption | None = None
+        self._is_allowed = False
+
+    @property
+    def is_requested(self) -> bool:
+        return self._interruption is not None
+
+    def request(self) -> None:
+        self._interruption = Interruption(SystemExit(TERMINATED), time.monotonic())
+        signal.raise_signal(signal.SIGTERM)  # The code may have its own handler.
+
+    def handle_signal(self, number: int, frame: FrameType | None) -> None:
+        is_cleaning_up = isinstance(sys.exception(), Superseded)  # A call has already told it to stop.
+        if self._interruption is not None and self._is_allowed and not is_cleaning_up:
+            self._interruption(number, frame)
+
+    @contextmanager
+    def allowed(self) -> Iterator[None]:
+        self._is_allowed = True
+        try:
+            if self.is_requested:
+                raise SystemExit(TERMINATED)
+            yield
+        finally:
+            self._is_allowed = False
 
 
 @contextmanager

@@ -40,7 +40,7 @@ from django_durable.database.kept import (
 )
 from django_durable.database.losses import record_disruption
 from django_durable.database.shortages import close_orphaned_connections, requesting_connection
-from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout, Superseded
+from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import (
@@ -62,7 +62,7 @@ from django_durable.workflows.processes.channel import (
     Kind,
     Target,
 )
-from django_durable.workflows.processes.interruptions import Interruption, interrupt_at, was_interrupted
+from django_durable.workflows.processes.interruptions import Termination, interrupt_at, was_interrupted
 from django_durable.workflows.processes.process_logs import LogSender, adopt_levels, get_levels
 from django_durable.workflows.processes.process_loop import call_async
 from django_durable.workflows.processes.process_reports import ProcessReporter
@@ -72,7 +72,6 @@ from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow, step_here
 
-TERMINATED = signal.SIGTERM - 256  # the code of SystemExit in a terminated call, as on Celery
 SOFT_TIMEOUT = "{} reached its soft timeout of {:g} s"
 NOT_IN_MODULE = (
     "is isolated, but its process can't find it in module {!r}. If the code has changed, restart the worker."
@@ -80,7 +79,7 @@ NOT_IN_MODULE = (
 
 _worker_link: ContextVar[WorkerLink | None] = ContextVar("durable_worker_link", default=None)
 _is_task_process = threading.Event()
-_is_terminated = threading.Event()
+_termination = Termination()
 
 
 def is_task_process() -> bool:
@@ -89,7 +88,7 @@ def is_task_process() -> bool:
 
 def is_terminated() -> bool:
     """Return whether the worker has told this task process to end its call, because the run is cancelled."""
-    return _is_terminated.is_set()
+    return _termination.is_requested
 
 
 def wait_for_termination(seconds: float) -> bool:
@@ -168,8 +167,6 @@ class CallServer:
         self._recycling = Recycling()
         self._calls = 0
         self._is_reused = False
-        self._is_executing = False
-        self._termination: Interruption | None = None
         self._was_signalled = False
         self._is_retiring = False
 
@@ -211,28 +208,14 @@ class CallServer:
 
     def _note_signal(self, number: int, frame: FrameType | None) -> None:
         self._was_signalled = True
-        is_cleaning_up = isinstance(sys.exception(), Superseded)  # A call has already told it to stop.
-        if self._termination is not None and self._is_executing and not is_cleaning_up:
-            self._termination(number, frame)
+        _termination.handle_signal(number, frame)
 
     def _read_notices(self, *_: object) -> None:
         while (message := self._notices.receive(0)) is not None:
             if message.kind == Kind.FAILOVER:
                 cut_kept_connections(*pickle.loads(message.payload))
             elif message.kind == Kind.TERMINATE:
-                _is_terminated.set()
-                self._termination = Interruption(SystemExit(TERMINATED), time.monotonic())
-                signal.raise_signal(signal.SIGTERM)  # The code may have its own handler.
-
-    @contextmanager
-    def _allowing_termination(self) -> Iterator[None]:
-        self._is_executing = True
-        try:
-            if is_terminated():
-                raise SystemExit(TERMINATED)
-            yield
-        finally:
-            self._is_executing = False
+                _termination.request()
 
     def _adopt(self, environment: Environment) -> None:
         os.chdir(environment.directory)
@@ -303,7 +286,7 @@ class CallServer:
         """
         _worker_link.set(self._worker)
         try:
-            with self._allowing_termination():
+            with _termination.allowed():
                 value = _call_in_context(call, references, started, self._worker)
             return _encode(IsolatedResult(value))
         except MemoryError:
