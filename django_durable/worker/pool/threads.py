@@ -260,18 +260,18 @@ class ThreadPool(Generic[T]):
 class ThreadSlot(locks.Slot):
     """A thread's place in its pool. It decides whether a waiting run gives that up.
 
-    A run leaves its slot if fewer runs than this are already waiting without one, for either reason:
+    The table shows how many runs may wait without a slot, for any reason, before this one keeps its own:
 
-        The run is in               Waiting for a lock    Waiting for a task
-        a thread                    MAX_BLOCKED           MAX_BLOCKED
-        a thread, and connected     never                 MAX_COSTLY
-        a reused process            one per slot          MAX_COSTLY
-        a reused one, connected     never                 MAX_COSTLY
-        a process of its own        never                 MAX_COSTLY
+        The run is in                          It waits for a lock    It waits for a task
+        a thread                               MAX_BLOCKED            MAX_BLOCKED
+        a thread that needs its connection     none                   MAX_COSTLY
+        a reused process                       one per slot           MAX_COSTLY
+        one that needs its connection          none                   MAX_COSTLY
+        a process of its own                   none                   MAX_COSTLY
 
-    "Connected" means that it can't close a connection, as in a transaction. MAX_COSTLY is raised to one per
-    slot. A run that waits for a task keeps its slot while the pool has a free one. A task process doesn't
-    ask in the "never" cases: see `RemoteSlot`.
+    A connection is needed during a transaction, for example. If there are more slots than MAX_COSTLY, that
+    limit is one per slot. A run that waits for a task also keeps its slot while the pool has a free one.
+    Where the table says "none" for a process, the process doesn't ask: see `RemoteSlot`.
     """
 
     def __init__(self, pool: ThreadPool[Any], reason: locks.Reason, keeps_process: bool) -> None:

@@ -147,11 +147,9 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
 
 def create_loan() -> locks.Slot:
     """Return the `Slot` that the current run can give up while it waits for a task, in any process."""
-    if not is_task_process():
-        return locks.create_slot(locks.Reason.TASK)
     worker = _worker_link.get()
     if worker is None or not worker.is_in_main_thread:
-        return locks.Slot()
+        return locks.create_slot(locks.Reason.TASK)
     return RemoteSlot(worker, locks.Reason.TASK)
 
 
@@ -267,7 +265,7 @@ class CallServer:
         if self._calls == 1:
             self._logs.install()
             if self._is_reused:
-                locks.set_slot_factory(lambda reason, _: RemoteSlot(self._worker, reason))
+                locks.set_slot_factory(self._create_slot)
                 hosting.call_project_code(process_started.send_robust, None, isolated=False)
                 hosting.clean_up(None)
                 self._install_handlers()
@@ -278,6 +276,11 @@ class CallServer:
         if self._calls == 1:
             self._logs.record_keys()
         return started
+
+    def _create_slot(self, reason: locks.Reason, keeps_process: bool) -> locks.Slot:
+        if reason is locks.Reason.LOCK:
+            return RemoteSlot(self._worker, reason)
+        return locks.Slot()  # Only the call's own code lends the slot to a task, with `create_loan()`.
 
     def _execute(self, call: IsolatedCall, references: list[Reference], started: float) -> bytes:
         """Call the isolated step or task, and return the encoded message that reports its value or error.
