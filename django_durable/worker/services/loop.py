@@ -19,8 +19,9 @@ from django_durable.database.statements import Rows, Statement
 from django_durable.worker.pool.slots import ClaimAhead, Slots
 from django_durable.worker.services.base import Service
 from django_durable.worker.services.poller import CommittedClaim, Poller
-from django_durable.worker.services.writer import OUTCOME_INTERVAL, ResultWriter
+from django_durable.worker.services.writer import ResultWriter
 
+OUTCOME_INTERVAL = 0.025  # seconds for which a busy worker may collect outcomes
 GATHER = 0.005  # seconds to wait for more results, as a batch costs little more to write than one result
 FREE_SLOT_DIVISOR = 5  # Stop gathering results once one slot in this many is free.
 
@@ -108,17 +109,16 @@ class WorkerLoop(Service):
         Return whether the claim got all the runs that it asked for and its queue has more.
         """
         self._claim_ahead.throughput.record(self.slots.ended, time.monotonic())
-        is_busy = bool(self.slots.unstarted)
         if self._last_batch_claim is not None and self._last_batch_claim.has_failed:
             # Write without a claim this time, so that a failing claim can't hold the results back.
             self._last_batch_claim = None
-            self.writer.write(None, is_busy=is_busy)
+            self.writer.write()
             return False
 
         batch_claim = BatchClaim(self.poller, self._claim_ahead, self.writer.using)
         self._last_batch_claim = batch_claim
         try:
-            self.writer.write(batch_claim.send_with, is_busy=is_busy)
+            self.writer.write(batch_claim.send_with)
             if batch_claim.committed is None and self.writer.has_receivers():
                 batch_claim.send_with(())  # With signal receivers, the claim needs its own transaction.
         finally:
