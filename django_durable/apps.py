@@ -62,9 +62,14 @@ def _repair(using: str) -> None:
 
 def _find_declaration(name: str) -> Any:
     """Import the built-in workflow or django.tasks task with this name. Return its declaration, or None."""
+    from django_durable.models.workflow import UNDO_WORKFLOW
     from django_durable.runs.personal import ERASE_WORKFLOW
     from django_durable.runs.tasks import uses_tasks
 
+    if name == UNDO_WORKFLOW:
+        from django_durable.workflows import undo
+
+        return undo.declaration
     if name == ERASE_WORKFLOW:
         from django_durable.erasure import erase_runs
 

@@ -386,7 +386,9 @@ class Step(Generic[P, R]):
 
             result = call_unrecorded(self.declaration, args, kwargs)
         else:
-            result = context.call_step(context, self.declaration, args, kwargs)
+            from django_durable.workflows.steps.call import call_step
+
+            result = call_step(context, self.declaration, args, kwargs)
         return result
 
     @overload

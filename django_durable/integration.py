@@ -49,7 +49,7 @@ from django_durable.workflows.processes.process import (
     wait_for_termination,
 )
 from django_durable.workflows.processes.process_pool import pool as process_pool
-from django_durable.workflows.runtime.driver import is_draining
+from django_durable.workflows.runtime.hooks import is_draining
 from django_durable.workflows.runtime.hosting import call_on_thread, call_package_code
 from django_durable.workflows.steps.self_recording import (
     RETRIED_ERROR,

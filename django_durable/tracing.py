@@ -26,7 +26,8 @@ from django_durable.exceptions import ControlFlow, Fail
 from django_durable.payloads.errors import describe, summary
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.signals import workflow_enqueued
-from django_durable.workflows.runtime.context import StepContext, around_steps, enclosing_workflow, step_here
+from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, step_here
+from django_durable.workflows.runtime.hooks import around_steps
 
 SYSTEM = "messaging.system"  # OpenTelemetry's attribute names for message queues
 OPERATION_TYPE = "messaging.operation.type"

@@ -10,7 +10,7 @@ from django_durable import gather, sleep, step, workflow
 from django_durable.runs import headers
 from django_durable.signals import workflow_enqueued
 from django_durable.testing import drain, shift
-from django_durable.workflows.runtime.context import around_steps
+from django_durable.workflows.runtime.hooks import around_steps
 
 baggage = pytest.importorskip("opentelemetry.baggage")
 context = pytest.importorskip("opentelemetry.context")

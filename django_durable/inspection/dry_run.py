@@ -45,6 +45,9 @@ from django_durable.workflows.faults import is_deploy_error, is_row_missing
 from django_durable.workflows.replay.history import read_history
 from django_durable.workflows.replay.records import EndOfHistory
 from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.state.host import Host
+from django_durable.workflows.state.journal import Journal
+from django_durable.workflows.state.stop import Stop
 
 # The admin imports this module at startup, so the code that executes runs is imported on first use.
 if TYPE_CHECKING:
@@ -185,12 +188,11 @@ class ReplayContext(WorkflowContext):
     In an async workflow, each asyncio task continues until it reaches a new call of its own.
     """
 
-    is_dry_run = True
     stopped_at: EndOfHistory | None = None
 
     def find(self, number: int, name: str) -> StoredCheckpoint | None:
         recorded = WorkflowContext.find(self, number, name)
-        if recorded is None and not self.was_given_up(number):
+        if recorded is None and number not in self.history:  # Otherwise it is recorded as cancelled.
             self.check_live_call(number, name)
         return recorded
 
@@ -198,7 +200,7 @@ class ReplayContext(WorkflowContext):
         end = EndOfHistory(number, name)
         self.stopped_at = self.stopped_at or end
         if not self.is_async:
-            self.broken_by = end
+            self.stop.set(end)
         raise end
 
 
@@ -218,7 +220,6 @@ def replay(workflow_id: str, using: str) -> Replay:
     the arguments is raised too.
     """
     from django_durable.workflows.body import Body
-    from django_durable.workflows.steps.call import call_step
 
     runs = WorkflowStatus.objects.using(using).filter(pk=workflow_id)
     row = runs.first() if statements.is_storable(workflow_id) else None
@@ -230,8 +231,10 @@ def replay(workflow_id: str, using: str) -> Replay:
     if row.status in ACTIVE and (cause := _check_arguments(row, using)):
         return Replay(workflow_id, row.name, count, 0, cause, cause=cause)
     with _read_only(using) as rejected:
-        context = ReplayContext(_build_run(row), history, NoWriter(using), using, call_step)
-        context.atomic_depth, context.is_async = depth(using), declaration.is_async
+        run = _build_run(row)
+        host = Host(NoWriter(using), is_dry_run=True)
+        journal = Journal(run, history, host, Stop(run), is_async=declaration.is_async)
+        context = ReplayContext(journal, depth(using))
         body = Body(context, declaration)
         end = _call_body(body)
     if body.argument_error is not None:
@@ -243,7 +246,14 @@ def replay(workflow_id: str, using: str) -> Replay:
     changed_calls = dict.fromkeys(context.fit.changed_calls)
     warnings = tuple(f"{call} has other arguments than the recorded ones" for call in changed_calls)
     return Replay(
-        workflow_id, row.name, count, min(context.calls, count), details or cause, stopped_at, cause, warnings
+        workflow_id,
+        row.name,
+        count,
+        min(context.journal.calls, count),
+        details or cause,
+        stopped_at,
+        cause,
+        warnings,
     )
 
 
@@ -332,7 +342,7 @@ def _check_follow_ups(row: WorkflowStatus, using: str) -> str:
 
 def _check_undos(row: WorkflowStatus, using: str) -> str:
     """Check that the current code can load the run's stored undo calls. Return an error message, or ""."""
-    from django_durable.workflows.follow_ups import load_undo
+    from django_durable.workflows.undo import load_undo
 
     if row.name != UNDO_WORKFLOW and UNDO_HEADER not in row.headers:
         return ""
@@ -400,20 +410,22 @@ def _find_write(rejected: RejectedWrites, context: ReplayContext) -> Divergence 
     if not rejected.statements:
         return None
     cause = f"the workflow function writes to the database or locks rows ({rejected.statements[0]} ...)"
-    details = f"after call {context.calls} {cause}, which a replay does not allow. Move that into a step"
+    details = (
+        f"after call {context.journal.calls} {cause}, which a replay does not allow. Move that into a step"
+    )
     return Divergence(cause, details)
 
 
 def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResult) -> Divergence | None:
     error = end.error
-    if isinstance(error, exceptions.UnknownPatch) and error is context.broken_by:
+    if isinstance(error, exceptions.UnknownPatch) and error is context.stop.reason:
         return Divergence(f"the history has patch({error.name!r}), but the code does not", str(error))
     if isinstance(error, exceptions.UnknownUndo | exceptions.UnknownModel):
         return Divergence(_describe_deploy_error(error))
-    if isinstance(error, exceptions.UnexpectedStep) and error is context.broken_by:
+    if isinstance(error, exceptions.UnexpectedStep) and error is context.stop.reason:
         instead = f"calls {error.called!r}" if error.called else "skips it"
         return Divergence(f"the history has {error.recorded!r}, but the code {instead}", str(error))
-    if error is context.broken_by and error is not None and serializer.is_unreadable(error):
+    if error is context.stop.reason and error is not None and serializer.is_unreadable(error):
         return Divergence(_describe_deploy_error(error))
     if context.stopped_at is not None:
         return None if context.is_async else _find_skipped_call(context, f"calls {context.stopped_at.name!r}")

@@ -77,11 +77,10 @@ from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import (
     StepContext,
     WorkflowContext,
-    around_steps,
     running_workflow,
     step_here,
 )
-from django_durable.workflows.runtime.driver import is_eager
+from django_durable.workflows.runtime.hooks import around_steps, is_eager
 
 STEP_NOT_RECORDED = (
     "Task %s is isolated, so its step %r is not recorded and will run again if the task is retried. "
@@ -306,7 +305,7 @@ class TaskAttempt:
         self.task = get_claimed_task(self.run)
         self.context_args: tuple[TaskContext, ...] = ()  # the first argument, if the task takes a context
         # Outside a worker, a test may have patched the backend.
-        backend = _get_shared_backend(self.task.backend) if context.in_worker else None
+        backend = _get_shared_backend(self.task.backend) if context.host.in_worker else None
         # A run that recorded calls before its task became isolated has to replay them in the worker.
         self.limits = None if context.history or context.is_dry_run else get_limits(self.task, backend)
         self.target: Target | None = None
@@ -332,7 +331,7 @@ class TaskAttempt:
 
         It always does in a worker, but not in most tests, whose rows and mocks another process wouldn't see.
         """
-        if self.context.in_worker:
+        if self.context.host.in_worker:
             return True
         if is_eager.get() or connections[self.context.using].in_atomic_block:
             return False

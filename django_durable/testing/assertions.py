@@ -29,7 +29,8 @@ from django_durable.testing.draining import CommitCallbacks, Drain
 from django_durable.testing.eager_mode import eager
 from django_durable.testing.faults import CrashPoint, CrashPoints
 from django_durable.workflows.calls.base import find_database
-from django_durable.workflows.runtime.driver import await_from_sync, is_eager
+from django_durable.workflows.runtime.driver import await_from_sync
+from django_durable.workflows.runtime.hooks import is_eager
 
 NOT_STARTED = (Status.DELAYED, Status.ENQUEUED)
 MAX_SHIFTS = 200  # how often assert_survives() skips to the next timer before it gives up

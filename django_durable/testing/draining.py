@@ -36,10 +36,10 @@ from django_durable.models.pause import list_paused_names, read_pauses
 from django_durable.models.sync import create_missing_queues
 from django_durable.runs.headers import restored
 from django_durable.runs.writer import Writer
-from django_durable.workflows.calls.sleep import before_polls
 from django_durable.workflows.runner import Runner
-from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, interruptions
-from django_durable.workflows.runtime.driver import is_draining
+from django_durable.workflows.runtime.context import StepContext, enclosing_workflow
+from django_durable.workflows.runtime.hooks import Observer, is_draining, observers
+from django_durable.workflows.state.host import Host
 
 SLOTS = 10
 MAX_EXECUTIONS = 10_000
@@ -77,7 +77,7 @@ def drain(*queues: str, most: int = MAX_EXECUTIONS, raise_errors: bool = False) 
 adrain = sync_to_async(drain)
 
 
-class Drain:
+class Drain(Observer):
     """A context manager that executes runs, and keeps track of their exceptions and commit callbacks."""
 
     def __init__(self, queues: tuple[str, ...] = (), most: int = MAX_EXECUTIONS) -> None:
@@ -97,13 +97,11 @@ class Drain:
         self._token = is_draining.set(True)
         self._context = copy_context()
         self._unsubscribe = subscribe(self._track)
-        interruptions.append(self._callbacks.run_at_step)
-        before_polls.append(self._execute_for_step)
+        observers.append(self)
         return self
 
     def __exit__(self, *_: object) -> None:
-        before_polls.remove(self._execute_for_step)
-        interruptions.remove(self._callbacks.run_at_step)
+        observers.remove(self)
         self._unsubscribe()
         is_draining.reset(self._token)
 
@@ -149,7 +147,8 @@ class Drain:
 
     def _drain_database(self, using: str) -> None:
         with _register_executor(using) as executor:
-            claimer, runner = Claimer(executor, using), Runner(Writer(using), using)
+            claimer = Claimer(executor, using)
+            runner = Runner(Host(Writer(using)))
             while runs := _claim_ready(claimer, self.queues, using):
                 self._claimed += [(runner, run) for run in runs]
                 self._execute_claimed()
@@ -164,7 +163,11 @@ class Drain:
             copy_context().run(self._callbacks.run_after, run)
             self.executions += 1
 
-    def _execute_for_step(self) -> None:
+    def at_step(self, step: StepContext, moment: str) -> None:
+        if moment != "before" and self._callbacks.is_on_thread:  # Async steps run on another thread.
+            self._callbacks.run()
+
+    def before_poll(self) -> None:
         """Execute ready runs while a step is blocked on another run's result.
 
         A worker would execute them concurrently. A test has no worker, so the step would otherwise hang.
@@ -195,17 +198,17 @@ class CommitCallbacks:
         ]
 
     @property
+    def is_on_thread(self) -> bool:
+        return threading.get_ident() == self._thread
+
+    @property
     def is_committed(self) -> bool:
         """Whether the caller is on the test's thread, with no atomic() blocks open other than the test's."""
         own = {connection.alias: depth for connection, depth, _ in self._open}
-        return threading.get_ident() == self._thread and all(
+        return self.is_on_thread and all(
             compat.get_atomic_depth(each) == own.get(each.alias, 0)
             for each in connections.all(initialized_only=True)
         )
-
-    def run_at_step(self, step: StepContext, moment: str) -> None:
-        if moment != "before" and threading.get_ident() == self._thread:  # Async steps run on another thread.
-            self.run()
 
     def run_after(self, run: Run) -> None:
         if any(len(compat.get_commit_hooks(each)) > own for each, _, own in self._open):

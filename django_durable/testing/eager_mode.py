@@ -20,7 +20,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.runs.commands import postpone
 from django_durable.signals import workflow_enqueued
 from django_durable.testing.draining import Drain, EndlessDrain
-from django_durable.workflows.runtime.driver import after_calls, is_draining, is_eager
+from django_durable.workflows.runtime.hooks import Observer, is_draining, is_eager, observers
 
 ENQUEUES = {"enqueue()", "enqueue_by_name()", "enqueue_many()", "run_now()", "start()"}
 # These calls can make an existing run ready.
@@ -67,11 +67,11 @@ class eager(TestContextDecorator):
 def update_hooks(**_: Any) -> None:
     """Connect the callbacks that execute runs on enqueue if eager mode is on, or else disconnect them."""
     is_on = _blocks[-1].enabled if _blocks else is_eager_configured()
-    if is_on and _after_call not in after_calls:
-        after_calls.append(_after_call)
+    if is_on and _eager_calls not in observers:
+        observers.append(_eager_calls)
         workflow_enqueued.connect(_remember)
-    elif not is_on and _after_call in after_calls:
-        after_calls.remove(_after_call)
+    elif not is_on and _eager_calls in observers:
+        observers.remove(_eager_calls)
         workflow_enqueued.disconnect(_remember)
         _enqueued.clear()
 
@@ -83,9 +83,16 @@ def _remember(ids: list[str], **_: Any) -> None:
     _enqueued.update(ids)
 
 
-def _after_call(call: str, value: Any) -> None:
-    if call not in ENQUEUES | WAKES or is_draining.get():
-        return
+class EagerCalls(Observer):
+    def after_call(self, call: str, value: Any) -> None:
+        if call in ENQUEUES | WAKES and not is_draining.get():
+            _execute_ready(value)
+
+
+_eager_calls = EagerCalls()
+
+
+def _execute_ready(value: Any) -> None:
     token = is_eager.set(True)
     try:
         with _as_test_transaction(), EagerDrain() as draining:

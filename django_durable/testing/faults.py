@@ -15,13 +15,8 @@ from django_durable.core.validators import check_integer
 from django_durable.decorators import Step
 from django_durable.exceptions import ContinuedAsNew, InvalidOption, Superseded, UnexpectedStep, UnknownPatch
 from django_durable.exceptions.messages import quoted
-from django_durable.workflows.body import after_bodies
-from django_durable.workflows.runtime.context import (
-    StepContext,
-    WorkflowContext,
-    enclosing_workflow,
-    interruptions,
-)
+from django_durable.workflows.runtime.context import StepContext, WorkflowContext, enclosing_workflow
+from django_durable.workflows.runtime.hooks import Observer, observers
 
 Error = BaseException | type[BaseException]
 MOMENTS = ("before", "after")
@@ -86,7 +81,7 @@ class CrashPoint(NamedTuple):
         return place if self.nth == 1 else f"{place} (occurrence {self.nth})"
 
 
-class CrashPoints:
+class CrashPoints(Observer):
     """A context manager that simulates a worker crash when a run reaches the crash point `chosen`, if any.
 
     It also collects all the crash points that runs pass, so that `assert_survives()` can try each of them.
@@ -100,15 +95,13 @@ class CrashPoints:
         self._earlier_callbacks: dict[tuple[str, int | None], int] = {}  # callback counts before each step
 
     def __enter__(self) -> CrashPoints:
-        interruptions.append(self._at_step)
-        after_bodies.append(self._at_end)
+        observers.append(self)
         return self
 
     def __exit__(self, *_: object) -> None:
-        interruptions.remove(self._at_step)
-        after_bodies.remove(self._at_end)
+        observers.remove(self)
 
-    def _at_step(self, step: StepContext, moment: str) -> None:
+    def at_step(self, step: StepContext, moment: str) -> None:
         context = enclosing_workflow()
         if context is None:
             return
@@ -125,8 +118,8 @@ class CrashPoints:
                 del callbacks[self._earlier_callbacks[key] :]
             raise Crash(context.fence)
 
-    def _at_end(self, context: WorkflowContext, error: BaseException | None) -> None:
-        ending = context.broken_by
+    def after_body(self, context: WorkflowContext, error: BaseException | None) -> None:
+        ending = context.stop.reason
         if isinstance(ending, UnexpectedStep | UnknownPatch):
             self.divergences.append(str(ending))
         elif ending is None or isinstance(ending, ContinuedAsNew):
@@ -134,7 +127,7 @@ class CrashPoints:
                 self.divergences.append(SKIPPED.format(context.run.name, skipped[0].name, skipped[0].step))
             should_crash = self._reach("end", context)
             if should_crash:
-                context.broken_by = Crash(context.fence)
+                context.stop.replace(Crash(context.fence))
 
     def _reach(self, moment: str, context: WorkflowContext, step: str = "") -> bool:
         """Add this crash point to `reached`, and return whether it is the one chosen for the crash."""
@@ -154,18 +147,20 @@ def _inject_fault(name: str, when: str, times: int, error: Callable[[], Error | 
     check_integer("times", times)
     hits, ran = Hits(), dict[str, None]()
 
-    def interrupt(context: StepContext, moment: str) -> None:
-        ran[context.name] = None
-        fault = error() if (moment, context.name) == (when, name) and hits.count < times else None
-        if fault is not None:
-            hits.count += 1
-            raise fault
+    class Injector(Observer):
+        def at_step(self, step: StepContext, moment: str) -> None:
+            ran[step.name] = None
+            fault = error() if (moment, step.name) == (when, name) and hits.count < times else None
+            if fault is not None:
+                hits.count += 1
+                raise fault
 
-    interruptions.append(interrupt)
+    injector = Injector()
+    observers.append(injector)
     try:
         yield hits
     finally:
-        interruptions.remove(interrupt)
+        observers.remove(injector)
     if not hits.count:
         steps = ", ".join(map(repr, ran)) or "none"
         raise AssertionError(f"The fault was never injected {when} step {name!r}. Steps that ran: {steps}")

@@ -35,7 +35,6 @@ from django_durable.models.pause import extract_pauses, list_paused_names, read_
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
 from django_durable.registry import Call
 from django_durable.runs import enqueue
-from django_durable.runs.reports import Reporter
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
 from django_durable.worker.services.base import Service, ServiceThread
@@ -45,6 +44,7 @@ from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runner import DELAY_AFTER_CRASH, Execution, Runner
 from django_durable.workflows.runtime.context import current_workflow
+from django_durable.workflows.state.host import Host
 
 THREADS = 32
 CLOCK_MARGIN = 0.01  # seconds to wait after a deadline, so that it has passed on the database's clock too
@@ -115,17 +115,17 @@ class LocalExecutor(Service):
         self._threads = ThreadPoolExecutor(THREADS, thread_name_prefix="durable-start")
         self._lock = threading.Lock()
         self._running: list[str] = []
+        self._hosts: dict[Execution, Host] = {}
         self._deadlines: dict[Execution, float] = {}  # on the monotonic clock
-        self._reporters: set[Reporter] = set()
         self._renew_at = 0.0
-        self._pauses_due: dict[Runner, float] = {}  # when each runner needs to learn of new pauses
+        self._reread_at = 0.0
 
     def submit(self, workflow_id: str) -> None:
         self._threads.submit(self._run, workflow_id)
 
     def tick(self) -> float:
         due_in = self._watch_runs()
-        reporters = self._reporters.copy()
+        reporters = [host.writer.reporter for host in self._hosts.copy().values()]
         for reporter in reporters:
             reporter.write()
         return min([due_in, *(reporter.due_in for reporter in reporters)])
@@ -141,15 +141,15 @@ class LocalExecutor(Service):
                 cancel_overdue(self.using)
                 for execution in overdue:
                     del self._deadlines[execution]
-            if any(due <= now for due in self._pauses_due.values()):
+            if self._hosts and now >= self._reread_at:
                 self._reread_pauses()
             return min([self._renew_at, now + REREAD_INTERVAL, *self._deadlines.values()]) - time.monotonic()
 
     def _reread_pauses(self) -> None:
         names = tuple(list_paused_names(read_pauses(self.using)))
-        for runner in self._pauses_due:
-            runner.paused_names = names
-            self._pauses_due[runner] = time.monotonic() + REREAD_INTERVAL
+        for host in self._hosts.values():
+            host.paused_names = names
+        self._reread_at = time.monotonic() + REREAD_INTERVAL
 
     def _run(self, workflow_id: str) -> None:
         try:
@@ -164,27 +164,26 @@ class LocalExecutor(Service):
 
     def _execute(self, execution: Execution) -> None:
         """Execute the run. If the engine itself raises an error, leave the run to a worker after a delay."""
-        writer = Writer(self.using, lambda: self.wake())
-        self._reporters.add(writer.reporter)
-        runner = Runner(writer, self.using)
+        host = Host(Writer(self.using, lambda: self.wake()))
         with self._lock:
-            self._pauses_due[runner] = time.monotonic() + REREAD_INTERVAL
+            if not self._hosts:
+                self._reread_at = time.monotonic() + REREAD_INTERVAL
+            self._hosts[execution] = host
         if execution.due is not None:
             with self._lock:
                 self._deadlines[execution] = execution.due + CLOCK_MARGIN
             self.wake()
         try:
             with routing.DatabaseScope(self.using):
-                runner.execute(execution)
+                Runner(host).execute(execution)
         except BaseException:
             deferred = Deferred(DELAY_AFTER_CRASH, keeps_position=True)
-            writer.end(Ending(execution.fence, deferred), lambda was_owned: None)
+            host.writer.end(Ending(execution.fence, deferred), lambda was_owned: None)
             raise
         finally:
-            self._reporters.discard(writer.reporter)
             with self._lock:
                 self._deadlines.pop(execution, None)
-                del self._pauses_due[runner]
+                del self._hosts[execution]
 
     @contextmanager
     def _lease(self, workflow_id: str) -> Iterator[UUID]:

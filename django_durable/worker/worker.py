@@ -552,7 +552,7 @@ class Worker:
         else:
             logger.info("Stopping", extra={"event": "stopping"})
         share = STEPS_SHARE if self.threads.settings.app_version is None else STEPS_SHARE_WITH_VERSION
-        self.threads.slots.runner.steps_begin_until = time.monotonic() + limit * share
+        self.threads.slots.host.steps_begin_until = time.monotonic() + limit * share
         self.threads.stop_claiming()
         drained_by = time.monotonic() + self.options.shutdown_timeout
         while not self.threads.is_drained and not self.requests.wants_force:

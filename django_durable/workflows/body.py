@@ -10,7 +10,7 @@ import asyncio
 import threading
 import time
 import traceback
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable
 from contextlib import nullcontext
 from contextvars import copy_context
 from functools import partial
@@ -31,13 +31,10 @@ from django_durable.workflows.runtime import hosting, threads
 from django_durable.workflows.runtime.context import WorkflowContext, function_here, running_workflow
 from django_durable.workflows.runtime.event_loop import call_on_new_loop
 from django_durable.workflows.runtime.guards import sync_bodies, warn_about_unawaited_calls, watch_connections
+from django_durable.workflows.runtime.hooks import observers
 from django_durable.workflows.runtime.tasks import tasks_as_branches
 
 NO_REFERENCES = nullcontext(())
-
-# Hooks through which tests crash a run when its body has ended. They get the body's error, if it raised one,
-# and may set `broken_by`.
-after_bodies: list[Callable[[WorkflowContext, BaseException | None], None]] = []
 
 
 class Body:
@@ -75,10 +72,10 @@ class Body:
             finally:
                 hosting.hide_left_loop()
                 sync_bodies.pop(thread_id, None)
-                context.is_over = True
+                context.stop.has_returned = True
                 # Outside a worker, each async step has its own loop, which has already joined its threads.
-                if context.thread_calls and context.await_on_loop is not None:
-                    context.await_on_loop(context, threads.wait_for_threads(context))
+                if context.activity.thread_calls and context.host.await_on_loop is not None:
+                    context.host.await_on_loop(threads.wait_for_threads(context), context.stop)
 
     async def acall(self) -> Any:
         """Call an async workflow on the running loop and return its result."""
@@ -95,25 +92,25 @@ class Body:
             args, kwargs = await threads.in_thread(self._decode) if may_query else self._decode()
             context.threads.add(threading.get_ident())
             threads.track_temporary_loop()
-            context.call_variables = copy_context()
+            context.branches.variables = copy_context()
             try:
                 with tasks_as_branches(context):
                     body = self._await_body(args, kwargs)
-                    if context.due is None:
+                    if context.stop.due is None:
                         return await body
-                    return await _await_until(context.due, body, run.id)
+                    return await _await_until(context.stop.due, body, run.id)
             except Exception as error:
                 if self.declaration.may_do_without_steps:
                     await threads.in_thread(partial(self._choose_retry_delay, error))
                 raise
             finally:
-                context.is_over = True
-                if context.may_race:
+                context.stop.has_returned = True
+                if context.branches.may_race:
                     context.deliveries.timers.close()
                     await self._cancel_branches()
-                    await threads.wait_uncancellable(context.background)
-                context.call_variables = None
-                if context.thread_calls:
+                    await threads.wait_uncancellable(context.branches.background)
+                context.branches.variables = None
+                if context.activity.thread_calls:
                     await threads.wait_for_threads(context)
 
     def get_retry_delay(self, error: BaseException) -> float | None:
@@ -129,7 +126,7 @@ class Body:
         the current tenant, for example.
         """
         context = self.context
-        if context.is_dry_run or context.broken_by is not None or not isinstance(error, Exception):
+        if context.is_dry_run or context.stop.reason is not None or not isinstance(error, Exception):
             return
         if blame(error, context.run, context.using).fault is Fault.CODE:
             with running_workflow(None):
@@ -142,27 +139,26 @@ class Body:
     def __exit__(self, kind: object, error: BaseException | None, _: object) -> None:
         """Run the final checks after the workflow function has returned or raised.
 
-        If an exception such as Suspended was meant to stop the function (`context.broken_by`), raise it, even
-        if the function caught it.
+        If an exception such as Suspended was meant to stop the function, raise it even if the function
+        caught it.
         """
         context = self.context
         is_in_run.reset(self._token)
-        for hook in after_bodies:
-            hook(context, error)
-        if context.unawaited:
+        for observer in observers:
+            observer.after_body(context, error)
+        if context.activity.unawaited:
             if error is None or isinstance(error, ContinuedAsNew) or not context.is_async:
                 warn_about_unawaited_calls(context, has_ended=True)
-            context.unawaited.clear()
+            context.activity.unawaited.clear()
         if error is None:
-            context.await_children()
+            context.journal.await_children()
             if context.history:
                 context.fit.check_end()
-            if context.broken_by is not None:
-                raise context.broken_by
+            context.stop.check()
             return
         if not (isinstance(error, Suspended) and error.wait.is_sleep):
-            context.await_writes()
-        ending = context.broken_by or _unwrap_control_flow(error)
+            context.journal.await_writes()
+        ending = context.stop.reason or _unwrap_control_flow(error)
         if ending is not error:
             raise ending from None
 

@@ -65,11 +65,10 @@ def fetch_outside_transaction(
     query = Query(statement, params, using, context.fence if if_owned else None)
     with ExitStack() as interruption:
         for failures in count(1):
-            rows = context.writer.reporter.fetch(query)
+            rows = context.host.writer.reporter.fetch(query)
             if rows is not None:
                 return rows
-            if isinstance(context.broken_by, Superseded):
-                raise context.broken_by
+            context.stop.check(Superseded)
             if failures == 1:
                 interruption.enter_context(pausing_timeouts())
             time.sleep(BACKOFF.delay(failures))
@@ -89,7 +88,7 @@ def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
     """
     context = get_run_context()
     remember_outage(error, context.using)  # A later blame() of this error must reach the same verdict.
-    fault = blame(error, context.run, context.using, context.stopping).fault
+    fault = blame(error, context.run, context.using, context.host.stopping).fault
     return after_outage if fault is Fault.INFRASTRUCTURE else fault is not Fault.CODE
 
 

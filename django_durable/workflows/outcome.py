@@ -31,7 +31,7 @@ from django_durable.core.run import (
 )
 from django_durable.core.validators import check_duration
 from django_durable.database.locks import retry_while_locked
-from django_durable.database.retry import retry_on_outage, transaction
+from django_durable.database.retry import UserCodeRetryState, retry_on_outage, transaction
 from django_durable.diagnostics.starvation import warn_about_starvation
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
@@ -49,9 +49,11 @@ from django_durable.workflows.faults import (
     find_mismatch,
     must_wait_for_deploy,
 )
+from django_durable.workflows.replay.numbering import LAST
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
-from django_durable.workflows.runtime.driver import drive, is_draining
+from django_durable.workflows.runtime.driver import drive
 from django_durable.workflows.runtime.guards import has_long_history, warn_about_long_replay, warn_once
+from django_durable.workflows.runtime.hooks import is_draining
 from django_durable.workflows.steps.limits import get_waiting_calls, recheck_limits
 from django_durable.workflows.steps.recovery import wait_to_repeat
 
@@ -74,7 +76,9 @@ SKIPPING = "Many runs of the unknown workflow %r are queued, so this worker stop
 logger = logging.getLogger("django_durable.worker")
 
 
-def conclude(body: Body, value: Any = None, error: BaseException | None = None) -> Outcome | None:
+def conclude(
+    body: Body, value: Any, error: BaseException | None, retries: UserCodeRetryState
+) -> Outcome | None:
     """Return the run's `Outcome`, given the value that its workflow function returned or the error it raised.
 
     Return None if the function must be called again, as after an outage. Raise an exception if the run must
@@ -98,23 +102,23 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
             return _suspend(context, error)
         if isinstance(error, exceptions.ContinuedAsNew):
             return restart(context, error)
-        return _handle_fault(body, error)
+        return _handle_fault(body, error, retries)
     except exceptions.Superseded:
         return NoLongerOwned()
 
 
-def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
+def _handle_fault(body: Body, error: BaseException, retries: UserCodeRetryState) -> Outcome | None:
     """Return the run's outcome after its workflow function has raised, or None to call the function again."""
     context = body.context
     run = body.context.run
     is_in_arguments = error is body.argument_error
-    verdict = blame(error, run, context.using, context.stopping)
+    verdict = blame(error, run, context.using, context.host.stopping)
     if verdict.fault is Fault.DEPLOY:
         return _handle_deploy_error(context, verdict.cause, is_in_arguments=is_in_arguments)
     if verdict.fault is Fault.INFRASTRUCTURE:
         try:
             with running_workflow(context):  # A wait for a connection is then reported, and ends at a cancel.
-                is_repeated = drive(None, wait_to_repeat(context, verdict, context.lost_connections))
+                is_repeated = drive(None, wait_to_repeat(context, verdict, retries))
             if is_repeated:  # False if the function keeps causing the outage itself
                 return None
         except exceptions.DeadlinePassed as passed:
@@ -123,7 +127,7 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
         return Failed(serializer.encode_error(error), error)
     outcome = _handle_error(error, body)
     if isinstance(outcome, Failed):
-        origin = context.get_failure_origin(error)
+        origin = _find_failure_origin(context, error)
         is_from_history = origin is not None and context.history.keys() >= set(origin.steps)
         mismatch = find_mismatch(error, run, context.fit, is_from_history=is_from_history)
         if mismatch is not None and must_wait_for_deploy(mismatch, run, context.using, may_fail=True):
@@ -134,12 +138,12 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
 def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_in_arguments: bool) -> Failed:
     """Handle an error caused by a deploy: re-raise it to postpone the run, or return `Failed`."""
     run = context.run
-    origin = context.get_failure_origin(error)
+    origin = _find_failure_origin(context, error)
     # Another program may have enqueued the run with JSON that no code can read.
     is_new_json = is_in_arguments and not run.has_history and run.serialization == serializer.NATIVE
     is_new_json &= not isinstance(error, exceptions.UnknownModel)
     # An error from the history, such as that of a child, is raised by every replay until a retry drops it.
-    is_recorded = origin is not None and error is not context.broken_by
+    is_recorded = origin is not None and error is not context.stop.reason
     if must_wait_for_deploy(error, run, context.using, may_fail=is_new_json or is_recorded):
         raise error
     return Failed(_encode(error, origin), error)
@@ -154,7 +158,7 @@ def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outco
     if wait.is_sleep and not get_waiting_calls(context):
         return Waiting(wait)
     if not suspended.is_written:
-        is_suspended = context.commit(Ending(context.fence, Waiting(wait)))
+        is_suspended = context.journal.commit(Ending(context.fence, Waiting(wait)))
         if not is_suspended:
             return None
     recheck_limits(context)
@@ -170,7 +174,7 @@ def _add_timers(context: WorkflowContext, wait: Wait) -> Wait:
     now = database_time(context)
     first, change = timers.record_surviving(now)
     if change is not None:
-        context.commit(change)
+        context.journal.commit(change)
     if is_draining.get() and first - now < settings().suspend_after:
         first = now + BREAK_IN_DRAIN
     return Wait.joined([wait, Wait(until=from_microseconds(math.ceil(first * 1_000_000)))])
@@ -179,7 +183,7 @@ def _add_timers(context: WorkflowContext, wait: Wait) -> Wait:
 def _handle_error(error: BaseException, body: Body) -> Outcome:
     """Return the outcome for an error. Before a retry, drop the failed steps from the history."""
     context = body.context
-    origin = context.add_timers_to_retry(error, context.get_failure_origin(error))
+    origin = _add_timers_to_retry(context, error, _find_failure_origin(context, error))
     try:
         outcome = _classify(error, body, origin)
     except BaseException as fault:  # Inspecting the user's exception raised another one.
@@ -189,12 +193,49 @@ def _handle_error(error: BaseException, body: Body) -> Outcome:
         ).with_traceback(error.__traceback__)
         return Failed(serializer.encode_error(substitute), substitute)
     # Warn if the execution made durable calls, and all of them were already recorded.
-    if isinstance(error, exceptions.Snooze) and context.calls and context.numbering.last in context.history:
+    if (
+        isinstance(error, exceptions.Snooze)
+        and context.journal.calls
+        and context.numbering.last in context.history
+    ):
         warn_once(context.run, "snoozed_after_replay", SNOOZED_AFTER_REPLAY)
     if isinstance(outcome, Deferred) and outcome.failures and origin is not None:
         drop = partial(_drop_steps, context, origin, outcome.seconds)
         retry_on_outage(partial(retry_while_locked, drop, context.using, context.run.id), context.using)
     return outcome
+
+
+def _find_failure_origin(context: WorkflowContext, error: BaseException) -> FailureOrigin | None:
+    """Return the recorded steps that a retry must delete after this error, or None if no step caused it.
+
+    They include the calls that were cancelled because of the failure.
+    """
+    origin = context.failures.find_origin(error, context.journal.calls)
+    if origin is None:
+        return None
+    numbering = context.numbering
+    given_up = [number for number, reach in context.branches.given_up.items() if reach >= origin.then - 1]
+    failed = numbering.numbers(origin.steps) if numbering.has_branches else origin.steps
+    dropped = {context.awaited.get_step_to_retry(step, context.history) for step in (*failed, *given_up)}
+    if not numbering.has_branches:
+        return origin._replace(steps=tuple(sorted(dropped)))
+    dropped.update(numbering.taken_from(origin.then))
+    return FailureOrigin(tuple(sorted(dropped)), LAST)
+
+
+def _add_timers_to_retry(
+    context: WorkflowContext, error: BaseException, origin: FailureOrigin | None
+) -> FailureOrigin | None:
+    """Extend `origin` by the timers that ended with the failure, so that a retry starts them afresh."""
+    if not (context.is_async and context.branches.may_race):
+        return origin
+    calls = context.journal.calls
+    cause = context.failures.find_origin(error, calls)
+    timers = context.deliveries.timers.list_ended_since(calls if cause is None else cause.then - 1)
+    if not timers:
+        return origin
+    origin = origin or FailureOrigin((), LAST)
+    return origin._replace(steps=(*map(int, origin.steps), *timers))
 
 
 def _classify(error: BaseException, body: Body, origin: FailureOrigin | None) -> Outcome:
@@ -234,7 +275,7 @@ def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: float) -
     This is committed before the retry is scheduled. If the worker crashes in between, the steps are repeated,
     just as they would be by the retry.
     """
-    with context.joining() as write, transaction(context.using):
+    with context.journal.joining() as write, transaction(context.using):
         write(Change(context.fence, evidence=Evidence.DELETION))
         reset_failed_steps({context.run.id: origin}, context.using, delay=timedelta(seconds=delay))
 

@@ -8,14 +8,12 @@ from __future__ import annotations
 
 import asyncio
 import logging
-import math
-import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from concurrent.futures import Future, wait
 from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import Any, TypeVar, cast
 from weakref import WeakValueDictionary
 
 from asgiref.sync import async_to_sync
@@ -23,8 +21,6 @@ from asgiref.sync import async_to_sync
 from django_durable import compat
 from django_durable.conf import settings
 from django_durable.core.run import (
-    ANOTHER_WORKER,
-    END_OF_PAUSE,
     Cancelled,
     Completed,
     Deferred,
@@ -39,33 +35,35 @@ from django_durable.database import routing
 from django_durable.database.locks import wait_for_write
 from django_durable.database.logins import LockedOut
 from django_durable.database.losses import forget_losses
-from django_durable.database.retry import retry_on_outage
+from django_durable.database.retry import UserCodeRetryState, retry_on_outage
 from django_durable.exceptions import Refused, Superseded, Suspended, WorkerStopping, WorkflowParked
 from django_durable.instrumentation import Span, get_sentry_scope, report, use_sentry_scope
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
-from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.runs.tasks import BaseTaskDeclaration, find_task, send_finished_for_row
-from django_durable.runs.writer import Writer
 from django_durable.runs.writes import ChildrenRejected, Ending
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.faults import is_deploy_error
 from django_durable.workflows.follow_ups import bring_up_to_date, is_outdated
 from django_durable.workflows.outcome import Deferrals, conclude
-from django_durable.workflows.replay.history import HistoryCache, read_topics
-from django_durable.workflows.runtime.context import AwaitOnLoop, WorkflowContext
+from django_durable.workflows.replay.history import read_history, read_topics
+from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.event_loop import OwnLoopNeeded, WorkflowLoop, call_on_new_loop
 from django_durable.workflows.runtime.guards import watch_connections
 from django_durable.workflows.runtime.threads import in_thread
-from django_durable.workflows.steps.call import call_step
+from django_durable.workflows.state.activity import Activity
+from django_durable.workflows.state.host import Host
+from django_durable.workflows.state.journal import History, Journal
+from django_durable.workflows.state.stop import Stop
+
+R = TypeVar("R")
 
 DELAY_AFTER_CRASH = 5.0  # seconds to defer a run whose execution crashed without an outcome
 DELAY_AFTER_REFUSAL = 5.0  # seconds to defer a run whose transition a signal receiver rejected
 FINAL = (Completed, Failed, Cancelled, Parked)
-
-Checkpoints = dict[int, StoredCheckpoint]
+IDLE = Activity()  # that of an execution whose code isn't running
 
 logger = logging.getLogger("django_durable.outcomes")
 worker_logger = logging.getLogger("django_durable.worker")
@@ -83,27 +81,51 @@ class Execution:
         self,
         run: Run,
         on_written: Callable[[Execution, bool], None] = lambda execution, was_owned: None,
-        history: Checkpoints | None = None,
-        *,
-        has_spare_slot: bool = False,
+        history: History | None = None,
     ) -> None:
         self.run = run
-        self.has_spare_slot = has_spare_slot  # whether its claim left a slot free, in which a child could run
         self.fence = run.fence
         self.history = history if run.has_history else {}  # None if it hasn't been read yet
         self.due = None  # the run's deadline on this process's monotonic clock
         if run.deadline_us is not None:
             self.due = time.monotonic() + (run.deadline_us - run.started_us) / 1_000_000
         self.started_at: float | None = None  # on the monotonic clock; None if it isn't running
+        self.context: WorkflowContext | None = None  # that of the latest call of the workflow function
+        self.is_in_body = False
         self.is_stopped = False
         self._is_cancelled = False
         self._has_crashed = False
-        self.context: WorkflowContext | None = None
-        self.last_context: WorkflowContext | None = None  # outlasts its body, for the wait after an outage
         self._task: asyncio.Task[Any] | None = None
         self._seconds = 0.0
         self._sentry_scope: Any = None
         self._on_written = on_written
+
+    @property
+    def activity(self) -> Activity:
+        context = self.context
+        return IDLE if context is None else context.activity
+
+    @property
+    def is_stuck(self) -> bool:
+        """Whether the run's code is executing although it was told to stop, or its function has ended."""
+        context = self.context
+        return self.is_in_body and context is not None and (self.is_stopped or context.stop.has_returned)
+
+    def begin_body(self, history: History, host: Host, *, is_async: bool) -> WorkflowContext:
+        """Create the context for the next call of the workflow function."""
+        journal = Journal(self.run, history, host, Stop(self.run, self.due), is_async=is_async)
+        journal.claimed_at = self.started_at or journal.claimed_at
+        open_blocks = 0 if host.in_worker or is_async else depth(host.writer.using)
+        context = WorkflowContext(journal, open_blocks)
+        previous = self.context
+        if previous is not None:
+            host.writer.resume(self.fence)
+            context.numbering.is_taskless = previous.numbering.is_taskless
+            is_rejected = isinstance(previous.stop.reason, ChildrenRejected)
+            journal.batches_children = previous.journal.batches_children and not is_rejected
+        self.context = context
+        self.is_in_body = True
+        return context
 
     def __enter__(self) -> None:
         self._sentry_scope = get_sentry_scope()
@@ -115,7 +137,7 @@ class Execution:
     def __exit__(self, *_: object) -> None:
         if self._is_cancelled and self._task is not None:
             self._task.uncancel()
-        self.context = None
+        self.is_in_body = False
         self._task = None
         self._is_cancelled = False
 
@@ -125,17 +147,18 @@ class Execution:
         An async function is also cancelled. Any thread may call this.
         """
         self.is_stopped = True
-        context = self.last_context
+        context = self.context
         task = self._task
         if context is not None:
-            context.broken_by = context.broken_by or Superseded(self.fence)
+            context.stop.set(Superseded(self.fence))
         if task is not None:
             with suppress(RuntimeError):  # The loop is closed, so the body has already ended.
                 task.get_loop().call_soon_threadsafe(self._cancel)
 
     def end(self, crash: BaseException | None = None) -> None:
         """Record how long the run executed, and report `crash` if an unexpected exception ended it."""
-        self.last_context = None
+        self.context = None
+        self.is_in_body = False
         if self.started_at is not None:
             self._seconds = time.monotonic() - self.started_at
             self.started_at = None
@@ -171,22 +194,13 @@ class Execution:
 
 
 class Runner:
-    """Executes the runs that a worker has claimed. `writer` stores their checkpoints and outcomes."""
+    """Executes the runs that have been claimed for `host`."""
 
-    def __init__(
-        self, writer: Writer, using: str, await_on_loop: AwaitOnLoop | None = None, *, in_worker: bool = False
-    ) -> None:
-        self.writer = writer
-        self.using = using
-        self.in_worker = in_worker
+    def __init__(self, host: Host) -> None:
+        self.host = host
+        self.using = host.writer.using
         self.deferrals = Deferrals()
-        self.stopping = threading.Event()  # set once the worker shuts down
-        self.steps_begin_until = math.inf  # the monotonic time after which a stopping worker begins no step
-        self.paused_names: tuple[str, ...] = ()  # A worker keeps these up to date.
-        self._await_on_loop = await_on_loop
-        self._histories = HistoryCache(using)
         self._executions: WeakValueDictionary[str, Execution] = WeakValueDictionary()  # the last of each run
-        self._end_futures: dict[str, Future[None]] = {}
 
     def run(self, run: Run) -> Outcome:
         """Execute a claimed run on this runner's database, and return its outcome."""
@@ -202,13 +216,14 @@ class Runner:
         try:
             outcome: Outcome | None = self._begin(execution)
             if outcome is None:
-                outcome = self._call(execution)
+                outcome = self._call_from_sync(execution)
         except BaseException as error:
             outcome = self._defer_or_raise(execution, error)
         written = self._end(execution, outcome)
         if written is not None:
             wait_for_write(
-                lambda seconds: wait([written], seconds).done, lambda: execution.fence in self.writer.blocked
+                lambda seconds: wait([written], seconds).done,
+                lambda: execution.fence in self.host.writer.blocked,
             )
             self._send_task_finished(execution, written.result())
         return outcome
@@ -218,7 +233,7 @@ class Runner:
         try:
             outcome: Outcome | None = self._begin(execution)
             if outcome is None:
-                outcome = await self._acall(execution)
+                outcome = await self._call(execution)
         except BaseException as error:
             outcome = self._defer_or_raise(execution, error)
         if _is_stored(outcome):
@@ -257,126 +272,80 @@ class Runner:
             return Parked(serializer.encode_error(WorkflowParked(run.id)))
         return None
 
-    def _call(self, execution: Execution) -> Outcome:
-        """Call the workflow function, repeatedly if necessary, and return the run's outcome."""
-        declaration = workflows.get(execution.run.name)
+    def _call_from_sync(self, execution: Execution) -> Outcome:
+        """Call a sync or async workflow function from sync code. Its queries run on this thread."""
+        is_async = workflows.get(execution.run.name).is_async
         forget_losses(self.using)
-        if declaration.is_async:
-            return self._call_on_loop(execution)
-        history = self._read_history(execution.run) if execution.history is None else execution.history
-        context = None
-        open_blocks = 0 if self.in_worker else depth(self.using)
-        while not execution.is_stopped:
-            context = self._create_context(execution, history, context)
-            context.await_on_loop = self._await_on_loop
-            context.atomic_depth = open_blocks
-            body = Body(context, declaration)
-            try:
-                if is_outdated(context, declaration):
-                    bring_up_to_date(context, declaration)
-                with execution:
-                    value = body.call()
-            except BaseException as error:
-                outcome = conclude(body, error=error)
-            else:
-                outcome = conclude(body, value)
-            if outcome is not None:
-                return outcome
-            # Replay at once: an outage interrupted the function, its wait ended before the run could be
-            # suspended, or its children were rejected because their ids already exist.
-            history = self._read_history(execution.run)
-        return NoLongerOwned()
-
-    def _call_on_loop(self, execution: Execution) -> Outcome:
-        """Call an async workflow from sync code, as `drain()` does. Its queries run on this thread."""
+        if not is_async:
+            return _complete(self._call(execution))
         watch_connections()
         if compat.get_waiting_loop() is not None:
             # Use the loop of the async test if possible, because the project's clients may be bound to it.
             with suppress(OwnLoopNeeded):
-                return async_to_sync(self._acall)(execution)
+                return async_to_sync(self._call)(execution)
             execution.run = execution.run._replace(has_history=True)
             execution.history = None
-        return call_on_new_loop(partial(self._acall, execution))
+            execution.context = None
+        return call_on_new_loop(partial(self._call, execution))
 
-    async def _acall(self, execution: Execution) -> Outcome:
-        """Call an async workflow until it has an outcome; see `_call`. Database work runs on a thread."""
+    async def _call(self, execution: Execution) -> Outcome:
+        """Call the workflow function, repeatedly if necessary, and return the run's outcome.
+
+        For a sync function, this coroutine never suspends, and needs no event loop.
+        """
         run = execution.run
-        declaration = workflows.get(execution.run.name)
-        read = partial(self._read_history_and_topics, run)
-        history: Checkpoints = {}
-        topics = None
-        if run.has_history:
-            history, topics = await in_thread(partial(read, execution.history))
-        context = None
+        declaration = workflows.get(run.name)
+        is_async = declaration.is_async
+        blocking = in_thread if is_async else _on_this_thread
+        read = partial(self._read, run, with_topics=is_async)
+        retries = UserCodeRetryState(self.using, f"run {run.name} {run.id}")
+        history, topics = await blocking(partial(read, execution.history)) if run.has_history else ({}, None)
         while not execution.is_stopped:
-            context = self._create_context(execution, history, context)
-            context.is_async = True
-            context.is_on_other_loop = not isinstance(asyncio.get_running_loop(), WorkflowLoop)
-            if context.is_on_other_loop and context.deliveries.timers.has_expired_record():
-                raise OwnLoopNeeded
-            if topics is not None:
-                context.mailbox.topics = topics
+            context = execution.begin_body(history, self.host, is_async=is_async)
+            context.mailbox.topics = topics
+            if is_async and not isinstance(asyncio.get_running_loop(), WorkflowLoop):
+                context.branches.is_on_other_loop = True
+                if context.deliveries.timers.has_expired_record():
+                    raise OwnLoopNeeded
             body = Body(context, declaration)
             value = None
             error = None
             try:
                 if is_outdated(context, declaration):
-                    await in_thread(partial(bring_up_to_date, context, declaration))
+                    await blocking(partial(bring_up_to_date, context, declaration))
                 with execution:
-                    value = await body.acall()
+                    value = await body.acall() if is_async else body.call()
             except BaseException as raised:
                 error = raised
             try:
-                if context.branches.has_other_timers and isinstance(error, Suspended):
+                if isinstance(error, Suspended) and context.branches.has_other_timers:
                     raise OwnLoopNeeded
-                if error is None and serializer.is_plain(value, context.run.serialization):
-                    outcome = conclude(body, value)
+                if is_async and (
+                    error is not None or not serializer.is_plain(value, context.run.serialization)
+                ):
+                    outcome = await in_thread(partial(conclude, body, value, error, retries))
                 else:
-                    outcome = await in_thread(partial(conclude, body, value, error))
+                    outcome = conclude(body, value, error, retries)
             finally:
                 del error  # Break the reference cycle between this frame and the traceback.
             if outcome is not None:
                 return outcome
-            history, topics = await in_thread(read)
+            # Replay at once: an outage interrupted the function, its wait ended before the run could be
+            # suspended, or its children were rejected because their ids already exist.
+            history, topics = await blocking(read)
         return NoLongerOwned()
 
-    def _read_history(self, run: Run) -> Checkpoints:
-        return retry_on_outage(lambda: self._histories.read(run.id), self.using)
-
-    def _read_history_and_topics(
-        self, run: Run, known: Checkpoints | None = None
-    ) -> tuple[Checkpoints, frozenset[str]]:
-        history = known
+    def _read(
+        self, run: Run, history: History | None = None, *, with_topics: bool
+    ) -> tuple[History, frozenset[str] | None]:
+        """Return the run's history and, if wanted, the topics of its unread messages."""
         if not history:
-            history = self._read_history(run)
+            history = retry_on_outage(lambda: read_history(run.id, self.using), self.using)
+        if not with_topics:
+            return history, None
         # Read the topics last. A message that arrived earlier shows up in this result, and one that arrives
         # later wakes the run.
         return history, retry_on_outage(lambda: read_topics(run.id, self.using), self.using)
-
-    def _create_context(
-        self, execution: Execution, history: Checkpoints, previous: WorkflowContext | None
-    ) -> WorkflowContext:
-        context = WorkflowContext(execution.run, history, self.writer, self.using, call_step)
-        if previous is not None:
-            self.writer.resume(execution.fence)
-            context.lost_connections = previous.lost_connections
-            context.numbering.is_taskless = previous.numbering.is_taskless
-            is_rejected = isinstance(previous.broken_by, ChildrenRejected)
-            context.batches_children = previous.batches_children and not is_rejected
-        context.claimed_at = execution.started_at or context.began
-        context.due = execution.due
-        context.stopping = self.stopping
-        context.in_worker = self.in_worker
-        context.get_gate_wait = partial(self._get_gate_wait, execution.run.name)
-        context.end_futures = self._end_futures if execution.has_spare_slot else None
-        execution.context = context
-        execution.last_context = context
-        return context
-
-    def _get_gate_wait(self, name: str) -> str | None:
-        if name in self.paused_names:
-            return END_OF_PAUSE
-        return ANOTHER_WORKER if time.monotonic() >= self.steps_begin_until else None
 
     def _defer_or_raise(self, execution: Execution, error: BaseException) -> Outcome:
         """Return an outcome that defers the run if `error` means that it can continue later or elsewhere.
@@ -410,16 +379,13 @@ class Runner:
         if _is_stored(outcome):
             execution.written(True)
         elif task is None:
-            self.writer.end(ending, execution.written)
+            self.host.writer.end(ending, execution.written)
         elif task.only_logs(execution.run, outcome):
-            self.writer.end(ending, partial(_log_task_finished, task, execution))
+            self.host.writer.end(ending, partial(_log_task_finished, task, execution))
         else:
             written = Future()
             written.set_running_or_notify_cancel()  # Now a waiter that is cancelled can't cancel the future.
-            self.writer.end(ending, written.set_result)
-        ended = self._end_futures.pop(execution.run.id, None)
-        if ended is not None:
-            ended.set_result(None)
+            self.host.writer.end(ending, written.set_result)
         return written
 
     def _send_task_finished(self, execution: Execution, was_owned: bool) -> None:
@@ -439,6 +405,19 @@ class Runner:
             logger.error("Could not send task_finished for %s without a connection", execution.run.id)
         finally:
             execution.written(was_owned)
+
+
+async def _on_this_thread(work: Callable[[], R]) -> R:
+    return work()
+
+
+def _complete(coroutine: Coroutine[Any, Any, Outcome]) -> Outcome:
+    """Run a coroutine that never suspends, and return its result."""
+    try:
+        coroutine.send(None)
+    except StopIteration as end:
+        return cast(Outcome, end.value)
+    raise AssertionError("a sync workflow awaits nothing")
 
 
 def _is_stored(outcome: Outcome) -> bool:

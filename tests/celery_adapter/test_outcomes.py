@@ -624,14 +624,18 @@ def test_reading_a_result_survives_lost_connections_with_result_backend_always_r
     ids=["plain", "result", "chain", "chord"],
 )
 def test_a_task_attempt_makes_the_expected_number_of_round_trips(settings, build, round_trips):
-    from django_durable.workflows.runtime import context
+    from django_durable.workflows.runtime.hooks import Observer, observers
+
+    class QueryCounter(Observer):
+        def at_step(self, step, moment):
+            calls.append(len(queries))
 
     settings.DURABLE = {"NOTIFY": False}  # Only the first few enqueues of a second send a notification.
     build().delay()
     with CaptureQueriesContext(connection) as queries:
-        context.interruptions.append(note := lambda *_: calls.append(len(queries)))
+        observers.append(QueryCounter())
         try:
             drain()
         finally:
-            context.interruptions.remove(note)
+            observers.pop()
     assert calls[1] - calls[0] == round_trips

@@ -38,6 +38,7 @@ from django_durable.models.executor import STUCK_RUNS
 from django_durable.runs.writer import Writer
 from django_durable.testing import drain, shift
 from django_durable.workflows.runner import Runner
+from django_durable.workflows.state.host import Host
 from tests.factories import ExecutorFactory
 
 pytestmark = pytest.mark.django_db
@@ -290,9 +291,7 @@ def test_a_run_whose_history_does_not_match_the_deployed_code_is_reported_as_mis
 
 def test_a_manually_delayed_retry_is_not_reported_as_missing_code(reported):
     run = job.using(max_attempts=2).enqueue(True)
-    Runner(Writer("default"), "default").run(
-        *Claimer(ExecutorFactory().id, "default").claim("default", 1).runs
-    )
+    Runner(Host(Writer("default"))).run(*Claimer(ExecutorFactory().id, "default").claim("default", 1).runs)
     shift(HOUR)
     enqueue_delayed("default")
     control.set_delay(run.id, delay=HOUR)

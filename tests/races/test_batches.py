@@ -32,6 +32,7 @@ from django_durable.signals import transition
 from django_durable.worker.services.loop import WorkerLoop
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution, Runner
+from django_durable.workflows.state.host import Host
 from tests.races.executions import claim, running, status
 from tests.races.test_recorder import lock
 from tests.support.race import GLANCE, LONGEST
@@ -51,8 +52,7 @@ class Bench:
         self.written: dict[str, bool] = {}  # whether each execution still owned its run at the end
         self.executions: list[Execution] = []
         self.threads = ThreadPoolExecutor(8)
-        self.runner = Runner(self.writer, "default")
-        self.has_spare_slot = False
+        self.runner = Runner(Host(self.writer))
 
     def claim(self, body: Callable[..., Any], run_id: str = "w") -> Run:
         workflow(name=f"test.batches.{run_id}")(body).using(id=run_id).enqueue()
@@ -69,7 +69,7 @@ class Bench:
         def on_written(_: Execution, was_owned: bool) -> None:
             self.written[run.id] = was_owned
 
-        self.executions.append(Execution(run, on_written, has_spare_slot=self.has_spare_slot))
+        self.executions.append(Execution(run, on_written))
         future = self.threads.submit(self._execute, self.executions[-1])
         wait_until(lambda: self.writer.backlog >= backlog)
         return future
@@ -240,33 +240,16 @@ def test_a_message_is_received_even_if_its_recipient_is_suspended_in_the_same_ba
 
 @pytest.fixture
 def long_patience(monkeypatch):
-    for name in ("SUSPENSION_COST", "MAX_PATIENCE"):
-        monkeypatch.setattr(f"django_durable.workflows.runtime.context.{name}", LONGEST)
+    for name in ("SUSPENSION_COST", "MAX_REPLY_TIME"):
+        monkeypatch.setattr(f"django_durable.workflows.calls.patience.{name}", LONGEST)
 
 
-def test_a_parent_gets_the_result_of_a_quick_child_without_suspending(bench, long_patience):
-    bench.has_spare_slot = True
-    parent = bench.start(lambda: echo(7))
-    bench.writer.tick()
-    (child,) = claim()
-    bench.execute(child)
-    bench.write_until_ended("w", child.id)
-    assert parent.result() == Completed("7")
-
-
-def test_a_parent_suspends_if_its_child_is_slow(bench):
-    bench.has_spare_slot = True
+def test_a_parent_suspends_until_its_child_has_ended(bench):
     bench.start(lambda: echo(7))
     bench.write_until_ended("w")
     assert status() == Status.WAITING
     continue_run("w-1")
     assert continue_run() == Completed("7")
-
-
-def test_a_parent_suspends_at_once_if_no_slot_is_free_for_its_child(bench, long_patience):
-    bench.start(lambda: echo(7), writes=3)
-    bench.writer.tick()
-    assert status() == Status.WAITING
 
 
 def test_a_run_that_waits_for_a_quick_reply_receives_it_without_suspending(bench, long_patience):
@@ -420,7 +403,7 @@ def test_a_worker_that_wakes_or_enqueues_a_run_claims_it_without_waiting_for_a_n
     run = bench.claim(wake)
     execute_claimed(bench.claim(wait, "waiter"))
     worker = Watch(slots=2, interval=1000.0)
-    bench.writer = bench.runner.writer = worker.pool.writer
+    bench.writer = bench.runner.host.writer = worker.pool.writer
     bench.writer.expect_work = worker.poller.expect_work
     job = WorkerLoop(bench.writer, worker.poller, worker.pool)
     assert job.tick() > 900

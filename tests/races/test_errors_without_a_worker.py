@@ -15,6 +15,7 @@ from django_durable.core.run import Run
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs.writer import Writer
 from django_durable.workflows.runner import Runner
+from django_durable.workflows.state.host import Host
 from tests.races.executions import claim, status
 from tests.support.faults import fault
 
@@ -40,7 +41,7 @@ def execute() -> Execute:
 
 def _run(run: Run) -> None:
     try:
-        Runner(Writer("default"), "default").run(run)
+        Runner(Host(Writer("default"))).run(run)
     finally:
         connections.close_all()
 

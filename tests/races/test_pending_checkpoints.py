@@ -20,6 +20,7 @@ from django_durable.payloads.serializer import decode_error
 from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution, Runner
+from django_durable.workflows.state.host import Host
 from tests.factories import ExecutorFactory
 from tests.races.executions import cancel, claim, status
 from tests.races.test_recorder import lock
@@ -48,9 +49,7 @@ class Slot:
 
     def _execute(self, run: Run) -> Outcome:
         try:
-            return Runner(self.writer, "default").execute(
-                Execution(run, lambda _, held: self.told.append(held))
-            )
+            return Runner(Host(self.writer)).execute(Execution(run, lambda _, held: self.told.append(held)))
         finally:
             connections.close_all()
 

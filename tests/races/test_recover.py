@@ -11,6 +11,7 @@ from django_durable.core.run import NoLongerOwned
 from django_durable.models import StepOutput
 from django_durable.runs.writer import Writer
 from django_durable.workflows.runner import Runner
+from django_durable.workflows.state.host import Host
 from tests.races.executions import (
     ENDINGS,
     USING,
@@ -145,4 +146,4 @@ def test_an_atomic_step_is_rolled_back_if_another_worker_took_over_its_run(race)
 
 
 def execute(run):
-    return Runner(Writer(USING), USING).run(run)
+    return Runner(Host(Writer(USING))).run(run)

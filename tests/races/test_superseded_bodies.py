@@ -28,6 +28,7 @@ from django_durable.runs import commands
 from django_durable.runs.writer import Writer
 from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.runner import Runner
+from django_durable.workflows.state.host import Host
 from tests.factories import WorkflowFactory
 from tests.races.executions import USING, claim, owner, recover
 from tests.testapp.workflows import echo
@@ -125,7 +126,7 @@ def test_a_workflow_changes_nothing_after_its_worker_has_lost_ownership_of_the_r
     declared.using(id="zombie").enqueue()
     send("zombie", "for its successor", "waiting")
     (run,) = claim("zombies")
-    outcome = Runner(Writer(USING), USING).run(run)
+    outcome = Runner(Host(Writer(USING))).run(run)
     assert isinstance(outcome, NoLongerOwned)
     assert everything() == seen[0]
 
@@ -147,7 +148,7 @@ def test_steps_that_deadlock_by_updating_each_others_runs_both_complete(race):
     for own, other in (("a", "b"), ("b", "a")):
         declared.using(id=own).enqueue(own, other)
     runs = claim()
-    sides = [race.side().start(Runner(Writer(USING), USING).run, run) for run in runs]
+    sides = [race.side().start(Runner(Host(Writer(USING))).run, run) for run in runs]
     outcomes = [side.result(60) for side in sides]
     assert all(isinstance(outcome, Completed) for outcome in outcomes)
     found = dict(WorkflowStatus.objects.filter(pk__in="ab").values_list("id", "attributes"))

@@ -32,7 +32,7 @@ from django_durable.exceptions import (
 )
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.testing import shift
-from django_durable.workflows.runtime import context
+from django_durable.workflows.state import stop
 from tests.factories import WorkflowFactory
 from tests.support.worker_jobs import claim_ready, end_delays, enforce_deadlines
 
@@ -289,7 +289,7 @@ def test_a_cancelled_workflow_runs_no_further_step_whatever_it_catches(drain, ca
 
 
 def test_a_workflow_that_keeps_ignoring_its_cancel_is_slowed_down_and_logged(drain, monkeypatch, caplog):
-    monkeypatch.setattr(context, "REFUSALS", 3)
+    monkeypatch.setattr(stop, "REFUSALS", 3)
 
     @step
     def tick():
@@ -305,7 +305,7 @@ def test_a_workflow_that_keeps_ignoring_its_cancel_is_slowed_down_and_logged(dra
     began = time.monotonic()
     drain()
     assert run.status == Status.CANCELLED
-    assert time.monotonic() - began > 2 * context.REFUSED_FOR
+    assert time.monotonic() - began > 2 * stop.REFUSED_FOR
     assert [
         record.getMessage()
         for record in caplog.records

@@ -18,7 +18,7 @@ from django_durable.schedules import firing
 from django_durable.tasks.execution import TaskDeclaration
 from django_durable.worker.pool import admission
 from django_durable.worker.services import maintenance, strays
-from django_durable.workflows import faults, follow_ups, outcome
+from django_durable.workflows import faults, outcome, undo
 from django_durable.workflows.calls import events
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.steps import batches, call, limits
@@ -102,9 +102,7 @@ MUTANTS = {
         "before its undo had ended",
         ("undo", "on_failure"),
     ),
-    "undo-in-order": Mutant(
-        in_source(follow_ups.undo_steps, '"-id"', '"id"'), "was undone before", ("undo",)
-    ),
+    "undo-in-order": Mutant(in_source(undo.undo_steps, '"-id"', '"id"'), "was undone before", ("undo",)),
     "undo-not-stored": Mutant(
         in_python(call.RecordedStepCall, "_store_undo", lambda *_: None),
         "nothing undoes|succeeded without",

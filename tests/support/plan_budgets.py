@@ -296,9 +296,8 @@ EXECUTION = {
         sorts=True,
     ),
     "select_steps_of_runs": Wanted({"ids": ["ended7", "ended9"], "most": 21, "large": 2000}, 40, sorts=True),
-    "select_steps": Wanted({"id": "ended7", "mark": 0, "large": 100_000}, 20, sorts=True),
+    "select_steps": Wanted({"id": "ended7", "large": 100_000}, 20, sorts=True),
     "select_recorded_steps": Wanted({"id": "ended7", "steps": "{1,2}", "cancelled": "{2}"}, 20, sorts=True),
-    "select_steps_checksum": Wanted({"id": "ended7", "mark": 5}, 20),
     "update_retry_later": Wanted(
         {
             "id": IDS[0],

@@ -18,6 +18,7 @@ from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending, Receipt, Write
 from django_durable.schedules.firing import Scheduler
 from django_durable.workflows.runner import Runner
+from django_durable.workflows.state.host import Host
 from tests.factories import LEASE, ExecutorFactory
 
 
@@ -28,7 +29,7 @@ def claim_ready(slots: int = 10, queue: str = "default", *, executor: UUID | Non
 
 def execute_claimed(run: Run) -> Outcome:
     """Execute one claimed run, as `drain()` does."""
-    return Runner(Writer("default"), "default").run(run)
+    return Runner(Host(Writer("default"))).run(run)
 
 
 def submit(writer: Writer, write: Write) -> Receipt:

@@ -43,7 +43,7 @@ class Worker(Watch):
     def __init__(self) -> None:
         ready(3, partition_key="p", limit_key="k")
         super().__init__(slots=5)
-        self.loop = WorkerLoop(self.pool.runner.writer, self.poller, self.pool)
+        self.loop = WorkerLoop(self.pool.writer, self.poller, self.pool)
         self.loop.wake = self._wake
         self.loop.tick()
         self.loop.tick()

@@ -32,7 +32,7 @@ class Full(Watch):
     def __init__(self) -> None:
         ready(3 * SLOTS)
         super().__init__(slots=SLOTS)
-        self.writer = self.pool.runner.writer
+        self.writer = self.pool.writer
         self.loop = WorkerLoop(self.writer, self.poller, self.pool)
         self.loop.wake = self._wake
         self.writer.wake = self.poller.wake = self.loop.request_tick
@@ -188,7 +188,7 @@ def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_ba
 
 def test_the_worker_skips_the_batching_delay_when_the_queue_is_empty():
     watch = Watch(slots=SLOTS)
-    loop = WorkerLoop(watch.pool.runner.writer, watch.poller, watch.pool)
+    loop = WorkerLoop(watch.pool.writer, watch.poller, watch.pool)
     ready(SLOTS - 1)
     assert loop.tick() != GATHER
     ready(1)

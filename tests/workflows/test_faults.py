@@ -181,7 +181,7 @@ class TestInfrastructure:
                 return
             started.set()
             if ending == "exits":  # It handles the signal, as ffmpeg does.
-                enclosing_workflow().stopping.wait(10)
+                enclosing_workflow().host.stopping.wait(10)
             try:
                 subprocess.run("exit 255" if ending == "exits" else "kill -TERM $$", shell=True, check=True)
             except subprocess.CalledProcessError as error:

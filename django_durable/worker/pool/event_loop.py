@@ -17,10 +17,10 @@ from django_durable import compat
 from django_durable.database.kept import lend_connections
 from django_durable.runs.headers import default_context
 from django_durable.worker.pool.threads import SerialExecutor, ThreadPool
-from django_durable.workflows.replay.branches import CHECK_INTERVAL, cancelled_when
-from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.replay.branches import CHECK_INTERVAL, cancelled_by
 from django_durable.workflows.runtime.event_loop import WorkflowLoop
 from django_durable.workflows.runtime.hosting import ClosingThreads
+from django_durable.workflows.state.stop import Stop
 
 DATABASE_THREADS = 8
 GRACE = 1.0  # seconds for the `finally` blocks of workflow functions that a shutdown stops
@@ -55,11 +55,11 @@ class EventLoop:
         """Schedule `work` on the loop with the caller's context variables. Return a future for its result."""
         return asyncio.run_coroutine_threadsafe(self._serve(work), self._get_loop())
 
-    def await_step(self, context: WorkflowContext, attempt: Awaitable[Any]) -> Any:
+    def await_step(self, attempt: Awaitable[Any], stop: Stop) -> Any:
         """Execute an async step of a sync workflow on the event loop, wait for it, and return its result."""
 
         async def await_until_lost() -> Any:
-            with cancelled_when(lambda: context.broken_by):
+            with cancelled_by(stop):
                 return await attempt
 
         # The step may need one of this thread's idle database connections, if they are scarce.
@@ -68,8 +68,7 @@ class EventLoop:
         # Wait even if the step is cancelled, or it could overlap with what follows, such as the run's undo.
         while not wait([answer], CHECK_INTERVAL).done:
             lend_connections()
-        if context.broken_by is not None:
-            raise context.broken_by
+        stop.check()
         return answer.result()
 
     def start_task(self, work: Coroutine[Any, Any, None]) -> None:

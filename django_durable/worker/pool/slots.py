@@ -29,8 +29,10 @@ from django_durable.worker.pool.admission import Throughput
 from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.threads import ThreadPool
 from django_durable.workflows.replay.history import read_short_histories
-from django_durable.workflows.runner import Checkpoints, Execution, Runner
+from django_durable.workflows.runner import Execution, Runner
 from django_durable.workflows.runtime import hosting
+from django_durable.workflows.state.host import Host
+from django_durable.workflows.state.journal import History
 
 CACHE_SECONDS = 60.0  # seconds for which a queue is expected to have more runs of the same kind
 
@@ -139,7 +141,8 @@ class Slots:
         self.on_end = on_end
         self.on_superseded = on_superseded
         self.event_loop = EventLoop(using)
-        self.runner = Runner(writer, using, self.event_loop.await_step, in_worker=True)
+        self.host = Host(writer, in_worker=True, await_on_loop=self.event_loop.await_step)
+        self.runner = Runner(self.host)
         self._defaults = hosting.build_slot_context(using)
         # For each queue, when it last had a sync run (False) and an async run (True).
         self._kinds: dict[str, dict[bool, float]] = {}
@@ -204,8 +207,8 @@ class Slots:
         steps = [
             (now - began, execution.run.id, number, name)
             for execution in self.active.copy()
-            if (context := execution.context) is not None and not execution.is_stopped
-            for number, (name, began) in context.running_steps.copy().items()
+            if execution.is_in_body and not execution.is_stopped
+            for number, (name, began) in execution.activity.running_steps.copy().items()
             if now - began >= LONG_STEP
         ]
         for seconds, run_id, number, name in heapq.nlargest(MAX_REPORTED, steps):
@@ -261,10 +264,7 @@ class Slots:
         to their queues.
         """
         histories = self._read_histories([run.id for run in runs if run.has_history])
-        has_spare = self.free_slots > len(runs)
-        executions = [
-            Execution(run, self._written, histories.get(run.id), has_spare_slot=has_spare) for run in runs
-        ]
+        executions = [Execution(run, self._written, histories.get(run.id)) for run in runs]
         with self._lock:
             if not self._is_open:
                 return False
@@ -284,7 +284,7 @@ class Slots:
         """Stop accepting runs. Remove and return the runs that no slot has started."""
         with self._lock:
             self._is_open = False
-            self.runner.stopping.set()
+            self.host.stopping.set()
             unstarted = self._threads.take_back()
             self._threads.close()
         return self._forget(unstarted)
@@ -313,10 +313,10 @@ class Slots:
     def interrupt(self, execution: Execution) -> None:
         """Tell one run's code to stop, and return the run to its queue once it has stopped."""
         context = execution.context
-        if context is None or execution.is_stopped:
+        if context is None or not execution.is_in_body or execution.is_stopped:
             return
         # Only steps and other durable calls can stop a sync run, so one that has made none is left to finish.
-        if context.is_async or context.calls or context.process_calls:
+        if context.is_async or context.journal.calls or context.activity.process_calls:
             self._interrupted.add(execution)
             execution.stop()
 
@@ -327,8 +327,7 @@ class Slots:
         execute in two places at once. The wait ends at the monotonic `deadline`.
         """
         executions = list(self.active.copy())
-        calls = {each: context.process_calls for each in executions if (context := each.context) is not None}
-        calls = {each: running for each, running in calls.items() if running}
+        calls = {each: running for each in executions if (running := each.activity.process_calls)}
         self._forget(list(calls))
         while any(calls.values()) and time.monotonic() < deadline:
             time.sleep(KILL_CHECK_INTERVAL)
@@ -361,7 +360,7 @@ class Slots:
         self._stuck_since = {
             execution: self._stuck_since.get(execution, now)
             for execution in self.active.copy()
-            if (context := execution.context) is not None and (execution.is_stopped or context.is_over)
+            if execution.is_stuck
         }
         ages = [
             (each.run.id, round(now - since, 3)) for each, since in self._stuck_since.items() if since < now
@@ -377,8 +376,7 @@ class Slots:
         waits = [
             (since, obstacle, execution.run.id)
             for execution in executions
-            if (context := execution.last_context) is not None
-            for obstacle, since in context.obstacles.copy()
+            for obstacle, since in execution.activity.obstacles.copy()
         ]
         if self.is_spent and executions:
             self._spent_at = self._spent_at or now
@@ -419,7 +417,7 @@ class Slots:
         latest = max(seen.values())
         return [kind for kind, seen_at in seen.items() if latest - seen_at <= CACHE_SECONDS]
 
-    def _read_histories(self, ids: list[str]) -> dict[str, Checkpoints]:
+    def _read_histories(self, ids: list[str]) -> dict[str, History]:
         try:
             return read_short_histories(ids, self.runner.using) if ids else {}
         except Error as error:  # The runs are already claimed, so they must start anyway.

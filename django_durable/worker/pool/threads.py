@@ -327,7 +327,7 @@ class ThreadSlot(locks.Slot):
             return True
         if self._refusal is None:
             self._refusal = ExitStack()
-            self._refusal.enter_context(self._context.waiting_for(Obstacle.TASK))
+            self._refusal.enter_context(self._context.activity.waiting_for(Obstacle.TASK))
             logger.warning(REFUSED, self._context.run.id, pool.aside, extra={"event": "too_many_waits"})
         return False
 

@@ -142,8 +142,7 @@ class CheckOwnership(Service):
 
 def _get_stuck_after(execution: Execution) -> float:
     """Return the seconds after which a run that was told to stop counts as stuck."""
-    context = execution.context
-    has_process = context is not None and bool(context.process_calls)  # It may be cleaning up.
+    has_process = bool(execution.activity.process_calls)  # It may be cleaning up.
     return SLOT_STUCK_AFTER + (EXIT_TIMEOUT if has_process else 0)
 
 
@@ -252,11 +251,12 @@ class ReportBlockedLoop(Service):
         callbacks = ((frame, compat.get_callback_context(frame)) for frame in frames)
         frame, variables = next((each for each in callbacks if each[1] is not None), (None, None))
         context = None if variables is None else variables.copy().run(enclosing_workflow)
+        calls = 0 if context is None else context.journal.calls
         if frame is None or frame is not self._callback.frame:
-            self._callback = SampledCallback(frame, calls=0 if context is None else context.calls)
+            self._callback = SampledCallback(frame, calls=calls)
         elif not self._callback.is_reported:
             self._callback.is_reported = True
-            if context is not None and context.calls - self._callback.calls > FEW_CALLS and context.history:
+            if context is not None and calls - self._callback.calls > FEW_CALLS and context.history:
                 warn_about_long_replay(context)
             else:
                 _report_blocked(context, frames)

@@ -106,7 +106,7 @@ class Poller:
 
     def poll_and_claim(self) -> float:
         """Poll the queues that are due, claim runs and start them. Return the seconds until the next call."""
-        self.slots.runner.paused_names = self.served_queues.paused_names
+        self.slots.host.paused_names = self.served_queues.paused_names
         executor = self.executor
         if executor is None:
             return math.inf

@@ -16,12 +16,14 @@ from django.db import connections
 
 from django_durable import compat
 from django_durable.core.record_names import build_record_name
+from django_durable.core.run import Wait
 from django_durable.database import routing, statements
 from django_durable.database.locks import retry_while_locked, short_lock_waits
 from django_durable.database.retry import retry_on_outage, run_in_transaction
 from django_durable.exceptions import Cancel, Superseded, WorkflowNotFound
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
+from django_durable.registry import workflows
 from django_durable.runs import commands as cancels
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.commands import Changes
@@ -126,12 +128,12 @@ def recording_errors(
     except CommittedBefore:
         pass
     except Exception as failure:
-        if failure is context.broken_by:  # An earlier write has failed.
+        if failure is context.stop.reason:  # An earlier write has failed.
             raise
         error = add_database_hint(failure, context.using)
         text = serializer.encode_error(error)
         checkpoint = Checkpoint.of(context.run, number, name, error=text)
-        is_new = context.commit(to_write(checkpoint))
+        is_new = context.journal.commit(to_write(checkpoint))
         if is_new:
             return raised(error, text, number)
     # The step is already recorded: the connection was lost just after an earlier commit.
@@ -152,11 +154,11 @@ def record_result(context: WorkflowContext, number: int, name: str, result: Any)
     `result` is the call's value, or a `Raised` tuple holding its exception.
     """
     if not isinstance(result, Raised):
-        context.record(build_checkpoint(context, number, name, result))
+        context.journal.record(build_checkpoint(context, number, name, result))
         return result
     error = add_database_hint(result.error, context.using)
     text = serializer.encode_error(error)
-    context.record(Checkpoint.of(context.run, number, name, error=text))
+    context.journal.record(Checkpoint.of(context.run, number, name, error=text))
     return raised(error, text, number)
 
 
@@ -203,8 +205,19 @@ def build_poll(context: WorkflowContext, statement: str, params: Mapping[str, An
     return Change(context.fence, statement, params, Evidence.NONE, is_poll=True)
 
 
+def commit_poll(context: WorkflowContext, poll: Change, suspension: Wait | None) -> Any:
+    """Commit a poll and return its rows. If possible, suspend the run in that commit if it finds nothing."""
+    is_task = workflows.get(context.run.name).may_do_without_steps
+    # Threads and asyncio tasks may still be running the workflow's code, a Django task must first record
+    # that it is waiting, and a signal receiver may reject the suspension.
+    is_busy = context.is_async or context.activity.thread_calls
+    if suspension is None or is_busy or is_task or context.host.writer.has_receivers():
+        return context.journal.commit(poll)
+    return context.journal.poll(poll, suspension)
+
+
 def add_headers(context: WorkflowContext, headers: Mapping[str, Any]) -> None:
-    context.commit(Change(context.fence, "update_added_headers", {"headers": json.dumps(headers)}))
+    context.journal.commit(Change(context.fence, "update_added_headers", {"headers": json.dumps(headers)}))
 
 
 @contextmanager
@@ -238,8 +251,8 @@ def transact(
             is_new = write(checkpoint)
             if not is_new:  # An earlier try committed just before an outage.
                 raise CommittedBefore
-            if context.commit_order is not None and isinstance(checkpoint, Checkpoint):
-                context.commit_order.add_joined(context.run.id, checkpoint.step, context.using)
+            if context.journal.commit_order is not None and isinstance(checkpoint, Checkpoint):
+                context.journal.commit_order.add_joined(context.run.id, checkpoint.step, context.using)
         elif not own_row_first:
             # What `act` has committed in another database would be repeated after a timeout.
             with short_lock_waits(None) if routing.has_several() else nullcontext():
@@ -247,17 +260,14 @@ def transact(
         return value
 
     def attempt() -> R:
-        with context.joining() as write:
+        with context.journal.joining() as write:
             return run_in_transaction(partial(act_if_owned, write), context.using)
 
-    def check_run() -> None:
-        if isinstance(context.broken_by, Superseded):
-            raise context.broken_by
-
+    check_run = partial(context.stop.check, Superseded)
     until_unlocked = partial(retry_while_locked, attempt, context.using, context.run.id, check_run)
     if record is None:
         return until_unlocked()
-    context.await_writes()
+    context.journal.await_writes()
     return retry_on_outage(until_unlocked, context.using)
 
 

@@ -35,8 +35,14 @@ from django_durable.workflows.calls.enqueues import (
 )
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.calls.results import await_result
-from django_durable.workflows.replay.records import DurableCall, Operation, Raised, at_once, converted
-from django_durable.workflows.replay.wake_order import Awaited
+from django_durable.workflows.replay.records import (
+    Awaited,
+    DurableCall,
+    Operation,
+    Raised,
+    at_once,
+    converted,
+)
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -104,7 +110,7 @@ def enqueue_unrecorded(
     insert = partial(enqueue_runs.enqueue_one, name, options, given, headers=headers, **kept)
     caller = None if context is None else context.run.id
     if context is not None and options.follows_or_replaces:
-        context.may_have_successor = True
+        context.awaited.may_have_successor = True
     return guarded(
         lambda: resolve_duplicate(insert, name, options, given, headers=headers, caller=caller),
         own_row_first=not options.follows_or_replaces,
@@ -124,7 +130,7 @@ def enqueue_from_body(
     given = enqueue_runs.encoded(name, call)
     run = context.run
     if options.follows_or_replaces:
-        context.may_have_successor = True
+        context.awaited.may_have_successor = True
     if options.on_duplicate == "follow":
         # Many callers share this run, so it gets no parent with which it could be cancelled.
         kept["using"] = routing.for_enqueue(options.queue, from_body=True)
@@ -157,11 +163,11 @@ def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     context = required(name)
     context.check_no_transaction(f"{name}()")
     start = _start(context, name, options, call, is_awaited=True)
-    context.awaited.begin_wait(context.calls)
+    context.awaited.begin_wait(context.journal.calls)
     started = context.numbering.last
     ended = context.take_number(waits=False)
     context.awaited.result_steps[started] = ended
-    context.noted_wait = Awaited()  # If the child has been started, its id is in the history.
+    context.numbering.noted_wait = Awaited()  # If the child has been started, its id is in the history.
     if started in context.history:
         context.awaited.started_steps.add(started)
     wait = _wait_for(context, start, started, ended)

@@ -9,21 +9,16 @@ hash of their arguments, the "fingerprint", and its checkpoints keep the run ids
 
 from __future__ import annotations
 
-import threading
-from collections import Counter
 from collections.abc import Callable, Collection, Sequence
 from contextlib import AbstractContextManager, nullcontext
-from functools import cached_property, partial
+from functools import partial
 from typing import Any, NamedTuple
-from weakref import WeakKeyDictionary
 
 from django.db import connections
 
 from django_durable import compat
 from django_durable.core.options import Options
-from django_durable.core.record_names import DEBOUNCE, ENQUEUE_MANY, ENQUEUES
-from django_durable.core.run import Run
-from django_durable.database.retry import retry_on_outage
+from django_durable.core.record_names import DEBOUNCE, ENQUEUE_MANY
 from django_durable.database.statements import CHARACTERS_PER_STATEMENT, ROWS_PER_STATEMENT
 from django_durable.exceptions import NotSerializable
 from django_durable.models import WorkflowStatus
@@ -37,15 +32,14 @@ from django_durable.runs.fingerprints import (
     dump_call,
     iter_fingerprints,
     iter_with_rehashed,
-    number_repeats,
 )
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Evidence, Write
 from django_durable.signals import workflow_enqueued
 from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import ToWrite
-from django_durable.workflows.replay import legacy
 from django_durable.workflows.replay.records import Operation, at_once, replayed
+from django_durable.workflows.replay.task_enqueues import TaskEnqueues
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     enclosing_workflow,
@@ -103,13 +97,16 @@ def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
     The operation returns the run's id, or a list of ids for `enqueue_many`.
     """
     number, recorded = context.begin_call(enqueue.step_name, title=enqueue.step_name, waits=False)
-    context.enqueues += 1
+    context.journal.enqueues += 1
     if recorded is None:
         context.awaited.has_new_starts = True
     else:
         context.awaited.replayed_starts += len(enqueue.calls)
-    act = _enqueue_in_workflow if find_task(context.run.name) is None else _enqueue_in_task
-    return at_once(partial(act, context, enqueue, number, recorded))
+    if find_task(context.run.name) is None:
+        return at_once(partial(_enqueue_in_workflow, context, enqueue, number, recorded))
+    if context.task_enqueues is None:
+        context.task_enqueues = TaskEnqueues(context.run, context.history, context.using)
+    return at_once(partial(_enqueue_in_task, context, context.task_enqueues, enqueue, number, recorded))
 
 
 def replays_without_blocking(context: WorkflowContext, call: Call) -> bool:
@@ -128,18 +125,17 @@ def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
     is_in_transaction = compat.get_atomic_depth(connections[context.using]) > context.atomic_depth
     if not is_in_transaction:
         return nullcontext()
-    if context.broken_by is not None:
-        raise context.broken_by
+    context.stop.check()
     # The enqueue joins the transaction, as it would in a view, and a retry repeats the whole transaction.
     return running_workflow(None)
 
 
 def mark_suspended(context: WorkflowContext) -> None:
     """Record that a Django task is being suspended, so that resuming it isn't mistaken for a retry."""
-    state = _task_states.get(context)
+    state = context.task_enqueues
     if state is not None and state.last_step > state.suspended_after:
         params = {"step": state.last_step, "seq": context.run.seq}
-        context.commit(Change(context.fence, "update_suspended_step", params, Evidence.NONE))
+        context.journal.commit(Change(context.fence, "update_suspended_step", params, Evidence.NONE))
 
 
 def _enqueue_in_workflow(
@@ -162,7 +158,7 @@ def _start_children(
     options = enqueue.options
     calls = enqueue.calls
     run = context.run
-    may_batch = context.batches_children and 0 < len(calls) <= ROWS_PER_STATEMENT
+    may_batch = context.journal.batches_children and 0 < len(calls) <= ROWS_PER_STATEMENT
     # Children whose ids may already exist get their own transaction. An insert waits for any open transaction
     # that has inserted the same id, which would hold up the writes of other runs.
     if may_batch and options is not None and options.id is None and options.deduplication_id is None:
@@ -186,13 +182,13 @@ def _submit(context: WorkflowContext, children: Children) -> bool:
     has_receivers = workflow_enqueued.has_listeners(WorkflowStatus)
     if not (has_receivers or context.is_async or find_task(context.run.name)):
         # Don't wait for the commit. If the children are rejected, the workflow is replayed from the start.
-        context.record(children)
+        context.journal.record(children)
         return True
-    context.await_writes()
+    context.journal.await_writes()
     try:
-        context.commit(children)
+        context.journal.commit(children)
     except ChildrenRejected:
-        context.batches_children = False
+        context.journal.batches_children = False
         return False
     first = children.runs[0]
     ids = [run["id"] for run in children.runs]
@@ -219,11 +215,12 @@ def _insert_alone(
 
 
 def _enqueue_in_task(
-    context: WorkflowContext, enqueue: Enqueue, number: int, recorded: StoredCheckpoint | None
+    context: WorkflowContext,
+    state: TaskEnqueues,
+    enqueue: Enqueue,
+    number: int,
+    recorded: StoredCheckpoint | None,
 ) -> Any:
-    state = _task_states.get(context)
-    if state is None:  # Use setdefault(), because concurrent enqueues of an async task must share one state.
-        state = _task_states.setdefault(context, TaskState(context.run, context.history, context.using))
     if (texts := enqueue.dump_calls()) is None:
         return _enqueue_in_workflow(context, enqueue, number, recorded)
     keys = state.add_enqueue(number, [enqueue.fingerprint([text], state.recorded) for text in texts])
@@ -271,68 +268,3 @@ def _build_replacement(fingerprints: Fingerprints, checkpoint: Checkpoint) -> Ch
     """Build a database write that replaces the enqueue checkpoint left by a task's earlier attempt."""
     params = _add_fingerprints(fingerprints, checkpoint)._asdict()
     return Change(checkpoint.fence, "update_replaced_step", params, Evidence.CHECKPOINT)
-
-
-class TaskState:
-    """Tracks the runs that a Django task has enqueued, so that its retry doesn't enqueue them again."""
-
-    def __init__(self, run: Run, history: dict[int, StoredCheckpoint], using: str) -> None:
-        self.last_step = 0  # the highest step number among this execution's enqueues
-        self._seen: Counter[str] = Counter()
-        self._lock = threading.Lock()
-        self._run = run
-        self._history = history
-        self._using = using
-        self._rows = {step: row for step, row in sorted(history.items()) if step > 0 and row.name in ENQUEUES}
-        self._awaited = {row.child for row in history.values() if row.child and row.name not in ENQUEUES}
-        self.fingerprints = {step: Fingerprints.loads(row.fingerprints) for step, row in self._rows.items()}
-        marked = [step for step, each in self.fingerprints.items() if each.suspended_seq == run.seq]
-        self.suspended_after = max(marked, default=0)
-        if any(each.keys is None for each in self.fingerprints.values()):
-            retry_on_outage(lambda: legacy.add_missing_keys(self.fingerprints, self._ids, using), using)
-        self.recorded = {
-            key[:LENGTH] for each in self.fingerprints.values() for key in (*(each.keys or ()), *each.earlier)
-        }
-
-    def add_enqueue(self, step: int, fingerprints: list[str]) -> list[str]:
-        """Note that the task is enqueuing runs at step number `step`, and return an identifier for each run.
-
-        `fingerprints` holds a hash of each run's arguments. The identifier is that hash, with a suffix such
-        as ".2" if the task is enqueuing the same call more than once.
-        """
-        with self._lock:
-            self.last_step = max(self.last_step, step)
-            return number_repeats(fingerprints, self._seen)
-
-    def is_fixed(self, row: StoredCheckpoint) -> bool:
-        """Return whether a task must reuse the enqueue recorded in `row`, even if its arguments differ."""
-        if row.fingerprints is None and self._seems_woken:
-            return True
-        # The task relies on the enqueue if it has since been suspended, or has recorded one of the results.
-        return row.step <= self.suspended_after or not self._awaited.isdisjoint(self._ids[row.step])
-
-    def runs_at(self, step: int) -> dict[str, str]:
-        """Return {hash of arguments: run id} for the runs that the task previously enqueued at this step."""
-        fingerprints = self.fingerprints[step]
-        return fingerprints.earlier | dict(zip(fingerprints.keys or (), self._ids[step], strict=False))
-
-    @cached_property
-    def runs(self) -> dict[str, str]:
-        """Maps a hash of each run's arguments to its id, for all runs that the task previously enqueued."""
-        return {key: run for step in self._rows for key, run in self.runs_at(step).items()}
-
-    @cached_property
-    def _seems_woken(self) -> bool:
-        children = [run for runs in self._ids.values() for run in runs]
-        return legacy.seems_woken(self._run, self._history, children, self._using)
-
-    @cached_property
-    def _ids(self) -> dict[int, list[str]]:
-        """Maps the step number of each recorded enqueue to its runs' ids, or to [] if it raised an error."""
-        return {
-            step: [] if row.error is not None else [row.child] if row.child else replayed(row)
-            for step, row in self._rows.items()
-        }
-
-
-_task_states: WeakKeyDictionary[WorkflowContext, TaskState] = WeakKeyDictionary()

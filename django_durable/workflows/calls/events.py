@@ -18,7 +18,7 @@ from django_durable.core.validators import check_identifier
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import Rows
-from django_durable.exceptions import DeadlinePassed, Superseded, WorkflowNotFound
+from django_durable.exceptions import Superseded, WorkflowNotFound
 from django_durable.models import Event
 from django_durable.payloads import serializer
 from django_durable.runs.fingerprints import build_publisher_mark
@@ -28,8 +28,15 @@ from django_durable.runs.writes import Change
 from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
-from django_durable.workflows.replay.records import DurableCall, OnLoop, Operation, Raised, at_once, replayed
-from django_durable.workflows.replay.wake_order import Awaited
+from django_durable.workflows.replay.records import (
+    Awaited,
+    DurableCall,
+    OnLoop,
+    Operation,
+    Raised,
+    at_once,
+    replayed,
+)
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -58,7 +65,7 @@ def set_event(key: str, value: Any) -> DurableCall:
 
     def write(number: int) -> None:
         change = base.build_change(context, number, SET_EVENT, "insert_event", params)
-        context.commit(change._replace(topic=f"event {context.run.id} {key}"))
+        context.journal.commit(change._replace(topic=f"event {context.run.id} {key}"))
         if _is_progress(context, key):
             _submit(context, value)  # Otherwise a value that is yet to be stored would overwrite this one.
 
@@ -75,7 +82,7 @@ def set_from_step(key: str, value: Any) -> None:
         _submit(context, value)
         return
     change = _build_unrecorded_change(context, key, value)
-    with context.joining() as write:
+    with context.journal.joining() as write:
         write(change)
 
 
@@ -110,7 +117,7 @@ def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> D
     context.check_no_transaction("get_event()")
     number = context.take_number()
     timer_number = context.take_number()
-    context.noted_wait = Awaited(events=((run.id, key),), runs=(run.id,) if seconds is None else ())
+    context.numbering.noted_wait = Awaited(events=((run.id, key),), runs=(run.id,) if seconds is None else ())
     waiting = _get(context, (number, timer_number), run.id, key, seconds)
     return context.on_loop_if_recorded(waiting, number)
 
@@ -145,8 +152,8 @@ def _get(
     until = None
 
     def poll(suspension: Wait | None) -> Any:
-        rows = context.commit(
-            base.build_poll(context, "select_event", {"workflow": publisher, "key": key}), suspension
+        rows = base.commit_poll(
+            context, base.build_poll(context, "select_event", {"workflow": publisher, "key": key}), suspension
         )
         if ends_with_run and not rows:
             raise WorkflowNotFound(publisher)
@@ -169,7 +176,7 @@ def _get(
 
 def _record_copy(context: WorkflowContext, number: int, value: Any, publisher: str) -> Any:
     checkpoint = base.build_checkpoint(context, number, GET_EVENT, value)
-    context.record(checkpoint._replace(fingerprints=build_publisher_mark(publisher)))
+    context.journal.record(checkpoint._replace(fingerprints=build_publisher_mark(publisher)))
     return value
 
 
@@ -200,7 +207,7 @@ def progress(done: float | str) -> DurableCall:
 def can_report_on_loop(done: float | str) -> bool:
     """Return whether reporting this value needs no query, and so no thread, which may all be busy."""
     context = enclosing_workflow()
-    if context is None or context.writer.reporter.is_direct:
+    if context is None or context.host.writer.reporter.is_direct:
         return False
     return serializer.is_plain(done, context.run.serialization)
 
@@ -212,8 +219,8 @@ async def report_on_loop(done: float | str, cancellation: object = None) -> None
 
 async def _report_in_background(context: WorkflowContext, done: float | str, cancellation: object) -> None:
     """Report on a thread without waiting for it. Other results could overtake such a wait in a replay."""
-    if not context.is_over:
-        context.start_background(in_thread(partial(_report, done)))
+    if not context.stop.has_returned:
+        context.branches.start_background(in_thread(partial(_report, done)))
     await asyncio.sleep(0)
 
 
@@ -233,13 +240,13 @@ def _report(done: float | str) -> None:
     # Stop the code of a cancelled run, unless it calls cancelled() between its reports and can stop itself.
     stops_itself = throttles.has_checked_for_cancel
     throttles.has_checked_for_cancel = False
-    if isinstance(context.broken_by, Superseded) and not stops_itself:
-        raise context.broken_by
+    if not stops_itself:
+        context.stop.check(Superseded)
 
 
 def _submit(context: WorkflowContext, value: Any, delay: float = 0.0) -> None:
     change = _build_unrecorded_change(context, PROGRESS, value)
-    context.writer.reporter.report(change, delay, partial(record_loss, context=context))
+    context.host.writer.reporter.report(change, delay, partial(record_loss, context=context))
 
 
 def is_cancelled() -> bool:
@@ -252,12 +259,11 @@ def is_cancelled() -> bool:
     if context is None or context.is_dry_run:
         return False
     context.throttles.has_checked_for_cancel = True
-    if not (context.in_worker or is_on_loop()):
+    if not (context.host.in_worker or is_on_loop()):
         _poll_for_cancel(context)
-    if context.broken_by is None and context.is_due:
-        context.broken_by = DeadlinePassed(context.run.id)
-    context.was_told_to_stop = context.broken_by is not None
-    return context.was_told_to_stop
+    context.stop.note_deadline()
+    context.stop.was_reported = context.stop.reason is not None
+    return context.stop.was_reported
 
 
 def _poll_for_cancel(context: WorkflowContext) -> None:
@@ -266,4 +272,4 @@ def _poll_for_cancel(context: WorkflowContext) -> None:
         context.throttles.cancel_checked_at = now
         owned = retry_on_outage(lambda: still_owned({context.fence}, context.using), context.using)
         if not owned:
-            context.broken_by = context.broken_by or Superseded(context.fence)
+            context.stop.set(Superseded(context.fence))

@@ -29,6 +29,7 @@ from django_durable.workflows.calls.patience import Patience, get_poll_interval
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import (
+    Awaited,
     NonBlocking,
     Operation,
     Pause,
@@ -37,7 +38,6 @@ from django_durable.workflows.replay.records import (
     converted,
     replayed,
 )
-from django_durable.workflows.replay.wake_order import Awaited
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -65,7 +65,7 @@ def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation | No
         return _gather_outside(get_addresses(runs), return_exceptions)
     context.check_no_transaction("gather()")
     numbers = [context.take_number() for _ in ids]
-    context.noted_wait = Awaited(runs=ids, needs_all=True)
+    context.numbering.noted_wait = Awaited(runs=ids, needs_all=True)
     gathering = _gather(context, numbers, ids, return_exceptions)
     return gathering if ids else NonBlocking(at_once([]))
 
@@ -156,7 +156,7 @@ def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta
     if context is None:
         return _wait_first_outside(get_addresses(runs), seconds)
     context.check_no_transaction("wait_first()")
-    context.awaited.begin_wait(context.calls)
+    context.awaited.begin_wait(context.journal.calls)
     known = None if topics else context.awaited.find_first(ids)
     number = context.take_number(waits=known is None)
     # Without a timeout, the call takes a single number, as it did in earlier releases.
@@ -164,7 +164,7 @@ def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta
     if seconds is not None:
         timer_number = context.take_number(waits=known is None)
         timer = (timer_number, seconds)
-    context.noted_wait = Awaited(mailboxes=topics, runs=ids)
+    context.numbering.noted_wait = Awaited(mailboxes=topics, runs=ids)
     waiting = _wait_first(context, number, ids, topics, timer, known)
     return converted(
         waiting, lambda first: Handle(first) if isinstance(first, str) else first and first["topic"]
@@ -188,10 +188,8 @@ def _wait_first(
         winner = replayed(recorded)
         possible = [*ids, *({"topic": topic} for topic in topics), *([None] if timer else [])]
         if not isinstance(winner, Raised) and winner not in possible:
-            context.broken_by = exceptions.UnexpectedStep(
-                context.run.id, number, f"{WAIT_FIRST} of {winner or 'a timeout'}", WAIT_FIRST
-            )
-            raise context.broken_by
+            name = f"{WAIT_FIRST} of {winner or 'a timeout'}"
+            raise context.stop.set(exceptions.UnexpectedStep(context.run.id, number, name, WAIT_FIRST))
         return winner
     if not (topics or timer or known):
         behind = results.find_runs_behind(context, ids)
@@ -222,7 +220,7 @@ def _wait_first(
             first = yield from wait_for(context, poll, until)
         except exceptions.WorkflowNotFound as missing:
             first = Raised(missing)
-    context.awaited.end_wait(context.calls)
+    context.awaited.end_wait(context.journal.calls)
     return record_result(context, number, WAIT_FIRST, None if first is TIMED_OUT else first)
 
 

@@ -23,11 +23,11 @@ from django_durable.runs.checkpoints import StepNumber
 from django_durable.runs.waits import wake_waiters
 from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
+from django_durable.workflows.calls.patience import get_reply_time
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_topics
-from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation
-from django_durable.workflows.replay.wake_order import Awaited
+from django_durable.workflows.replay.records import Awaited, DurableCall, NonBlocking, Operation
 from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, required
 
 TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one read of the topics
@@ -90,10 +90,10 @@ def _send(
         change = change._replace(
             params={**change.params, **outputs}, topic=wakes, recipients=ids, queue=context.run.queue
         )
-        recipients = context.commit(change)
+        recipients = context.journal.commit(change)
         _warn_about_ended(recipients, row["topic"])
         if not context.is_async:
-            context.mailbox.sent_at_call = context.calls
+            context.mailbox.sent_at_call = context.journal.calls
         return serializer.decode(*recipients[0][2:]) if has_answer else None
 
     return context.on_loop_if_recorded(records.converted(base.record_call(context, SEND, write), to_answer))
@@ -133,7 +133,7 @@ def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | No
     context.check_no_transaction("recv()")
     number = context.take_number()
     timer_number = context.take_number()
-    context.noted_wait = Awaited(mailboxes=(topic or "",))
+    context.numbering.noted_wait = Awaited(mailboxes=(topic or "",))
     receiving = _recv(context, (number, timer_number), topic or "", seconds)
     recorded = context.history.get(number)
     is_empty = seconds is None and context.mailbox.is_empty(topic or "")
@@ -179,10 +179,8 @@ def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: 
     change = base.build_change(context, number, RECV, "update_message_received", {"topic": topic})
     change = change._replace(is_poll=True)
     rows = []
-    follows_send = mailbox.sent_at_call == context.calls - 2  # recv() takes two numbers.
-    if suspension is not None and follows_send:
-        # The run is waiting for a reply. If that comes at once, keeping the slot is cheaper than a replay.
-        rows = context.commit(change._replace(repeat_until=time.monotonic() + context.patience))
+    if suspension is not None and (seconds := get_reply_time(context)):
+        rows = context.journal.commit(change._replace(repeat_until=time.monotonic() + seconds))
     if not rows:
-        rows = context.commit(change, suspension)
+        rows = base.commit_poll(context, change, suspension)
     return serializer.decode(*rows[0]) if rows else wait

@@ -1,7 +1,13 @@
-"""Decides whether a run with many children stays in its worker slot or is suspended while it awaits one.
+"""Decides how long a waiting run keeps its worker slot before it is suspended.
 
-Each suspension costs a replay, which takes longer the more children there are. A parent that was suspended
-after every child would therefore need quadratic time.
+Each suspension costs a replay. So a run keeps its slot in three cases:
+
+* The wait ends within DURABLE["SUSPEND_AFTER"], as a short sleep does: `get_longest_pause()`.
+* A sync workflow calls `recv()` right after `send()`, and probably expects a reply: `get_reply_time()`.
+* A parent awaits many children that are executing: `Patience`. A replay for each would take quadratic time.
+
+An async workflow is suspended only once all its calls are waiting; see `runtime.tasks`. Code that waits
+inside a step can't be suspended, and gives up its slot instead; see `ThreadSlot`.
 """
 
 from __future__ import annotations
@@ -9,16 +15,36 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 
+from django_durable.conf import settings
 from django_durable.core.states import Status
-from django_durable.workflows.runtime.context import SUSPENSION_COST, WorkflowContext
+from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.tasks import LINGER
 
-MANY_CALLS = 32  # A shorter history replays so quickly that none of this pays off.
+# Keeping the slot is cheaper than a suspension for SUSPENSION_COST seconds, plus REPLAY_COST for each call.
+SUSPENSION_COST = 0.01
+REPLAY_COST = 0.00005
+MAX_REPLY_TIME = 0.1
+
+MANY_CALLS = 32  # A shorter history replays so quickly that waiting for children doesn't pay off.
 # A parent keeps its slot only while this many of the awaited runs are executing. Waiting parents thus hold at
 # most a fifth of the slots, and can't keep all their children from starting.
 MIN_EXECUTING = 4
 SECONDS_PER_CALL = 0.002
 MAX_SECONDS = 2.0
+
+
+def get_longest_pause(context: WorkflowContext) -> float:
+    """Return the longest wait, in seconds, for which the run isn't suspended."""
+    # A loop of short waits may never reach a step, so it has to stop here. The tasks of a sync body can't.
+    must_stop = context.get_gate_wait() and not context.sync_body_tasks.count_calling()
+    return 0.0 if must_stop else settings().suspend_after
+
+
+def get_reply_time(context: WorkflowContext) -> float:
+    """Return how many seconds the current recv() waits for a message before the run is suspended."""
+    calls = context.journal.calls
+    follows_send = context.mailbox.sent_at_call == calls - 2  # recv() takes two numbers.
+    return min(SUSPENSION_COST + REPLAY_COST * calls, MAX_REPLY_TIME) if follows_send else 0.0
 
 
 class Patience:
@@ -34,9 +60,9 @@ class Patience:
     def lasts(self, statuses: Sequence[str]) -> bool:
         """Return whether to poll again instead of suspending, given the statuses of the awaited runs."""
         context = self._context
-        if not context.in_worker or context.is_ending or context.is_worker_stopping:
+        if not context.host.in_worker or context.stop.is_ending or context.host.stopping.is_set():
             return False
-        size = max(context.calls, len(context.awaited.children), len(statuses))
+        size = max(context.journal.calls, len(context.awaited.children), len(statuses))
         if size < MANY_CALLS or statuses.count(Status.PENDING) < MIN_EXECUTING:
             return False
         return time.monotonic() - self._began < min(size * SECONDS_PER_CALL, MAX_SECONDS)

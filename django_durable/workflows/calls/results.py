@@ -29,7 +29,7 @@ from django_durable.models.queue import Turn
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.workflows.calls.base import add_database_hint, build_poll
+from django_durable.workflows.calls.base import add_database_hint, build_poll, commit_poll
 from django_durable.workflows.calls.patience import MANY_CALLS, Patience, get_poll_interval
 from django_durable.workflows.calls.sleep import (
     TIMED_OUT,
@@ -41,6 +41,7 @@ from django_durable.workflows.calls.sleep import (
 from django_durable.workflows.calls.watcher import Remaining, ResultCall, watch
 from django_durable.workflows.faults import check_awaited_error
 from django_durable.workflows.replay.records import (
+    Awaited,
     DurableCall,
     NonBlocking,
     OnLoop,
@@ -50,7 +51,6 @@ from django_durable.workflows.replay.records import (
     decoded,
     replayed,
 )
-from django_durable.workflows.replay.wake_order import Awaited
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, required
 
 SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
@@ -139,7 +139,7 @@ def poll_statuses(
     The query is sent together with the next batch of writes.
     """
     poll = build_poll(context, "select_results", _build_params(ids, BYTES_IN_BATCH))
-    rows = context.commit(poll, suspension)
+    rows = commit_poll(context, poll, suspension)
     return {row[0]: RunResult(*row) for row in rows}
 
 
@@ -212,9 +212,11 @@ def find_runs_behind(
     # These headers were read when the run was claimed. A run without `ordered=True` gets TURN_HEADER only
     # when another run follows it, which may have happened since.
     headers = context.run.headers
-    if not (context.may_have_successor or (TURN_HEADER in headers and TURN_HEADER in json.loads(headers))):
+    if not (
+        context.awaited.may_have_successor or (TURN_HEADER in headers and TURN_HEADER in json.loads(headers))
+    ):
         return {}
-    context.await_children()
+    context.journal.await_children()
     turns = Turn.objects.using(context.using)
     own_key = turns.filter(unindexed(state="current"), workflow_id=context.run.id).values("key")
     places = turns.filter(
@@ -228,11 +230,11 @@ def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
     context = required("result()")
     seconds = check_timeout("result()", timeout)
     context.check_no_transaction("result()")
-    context.awaited.begin_wait(context.calls)
+    context.awaited.begin_wait(context.journal.calls)
     waits = workflow_id not in context.awaited.ended  # Otherwise the call's only effect is its checkpoint.
     number = context.take_number(waits=waits)
     timer_number = 0 if seconds is None else context.take_number(waits=waits)
-    context.noted_wait = Awaited(runs=(workflow_id,))
+    context.numbering.noted_wait = Awaited(runs=(workflow_id,))
     waiting = await_result(context, number, workflow_id, timer_number=timer_number, seconds=seconds)
     if context.is_async and number not in context.history:
         return NonBlocking(waiting)
@@ -303,7 +305,7 @@ def await_result(
     found = _take_remembered(context, workflow_id)
     if found is None:
         found = yield from _await_run(context, workflow_id, seconds, until)
-    context.awaited.end_wait(context.calls)
+    context.awaited.end_wait(context.journal.calls)
     checkpoint = result_checkpoint(context, number, found, workflow_id)
     return record_results(context, [checkpoint])[0]
 
@@ -318,7 +320,6 @@ def _await_run(
     wait = Wait(runs=(workflow_id,))
     awaited = context.awaited
     patience = Patience(context)
-    context.await_quick_child(workflow_id)
 
     def poll_alone(suspension: Wait | None) -> RunResult | Wait:
         found = poll_results(
@@ -440,5 +441,5 @@ def _record_in_batches(context: WorkflowContext, checkpoints: Sequence[Checkpoin
     """Record checkpoints in batches of limited size, so that other runs can write in between."""
     for part in batch_slices([checkpoint.size for checkpoint in checkpoints]):
         if part.start:
-            context.await_writes()
-        context.record(*checkpoints[part])
+            context.journal.await_writes()
+        context.journal.record(*checkpoints[part])

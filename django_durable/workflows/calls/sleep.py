@@ -19,9 +19,10 @@ from django_durable.database import clock
 from django_durable.database.retry import retry_on_outage
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Change
-from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation, Pause
-from django_durable.workflows.replay.wake_order import Awaited
+from django_durable.workflows.calls.patience import get_longest_pause
+from django_durable.workflows.replay.records import Awaited, DurableCall, NonBlocking, Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext, required
+from django_durable.workflows.runtime.hooks import observers
 
 POLL_BACKOFF = Backoff(0.005, 0.5)
 TIMED_OUT = object()
@@ -30,9 +31,6 @@ TIMED_OUT = object()
 # a Pause to keep the run's slot and be called again. If it is given a Wait, it may suspend the run in the
 # same batch, which raises Suspended.
 Poll = Callable[[Wait | None], Any]
-
-# Hooks that are called before each poll outside a body. In tests, they execute the runs that a step awaits.
-before_polls: list[Callable[[], None]] = []
 
 
 def wait_for(
@@ -44,10 +42,10 @@ def wait_for(
     """
     for attempt in count(1):
         if context is None:
-            for hook in before_polls:
-                hook()
+            for observer in observers:
+                observer.before_poll()
         left = math.inf if until is None else _count_seconds_left(context, until)
-        suspends = context is not None and left > _get_longest_pause(context)
+        suspends = context is not None and left > get_longest_pause(context)
         wake_at = datetime.fromtimestamp(until, UTC) if suspends and until is not None else None
         # If the caller knows what the run is waiting for, the poll itself can suspend the run.
         suspension = expected._replace(until=wake_at) if suspends and expected is not None else None
@@ -62,13 +60,6 @@ def wait_for(
             yield found._replace(until=wake_at)
         else:
             yield Pause(left if poll is None else min(POLL_BACKOFF.delay(attempt), left))
-
-
-def _get_longest_pause(context: WorkflowContext) -> float:
-    """Return how many seconds the run may wait without being suspended."""
-    # A loop of short waits may never reach a step, so it has to stop here. The tasks of a sync body can't.
-    must_stop = context.get_gate_wait() and not context.sync_body_tasks.count_calling()
-    return 0.0 if must_stop else settings().suspend_after
 
 
 def sleep_until(context: WorkflowContext, until: float, purpose: str = "") -> Operation:
@@ -86,7 +77,7 @@ def _count_seconds_left(context: WorkflowContext | None, until: float) -> float:
 
 def database_time(context: WorkflowContext) -> float:
     """Return the database's current time as a Unix timestamp."""
-    if context.in_worker:
+    if context.host.in_worker:
         return clock.now(context.using)  # an estimate, which saves a query
     # Tests shift the database's time by exact amounts, so don't estimate it here.
     return retry_on_outage(lambda: clock.read(context.using), context.using)
@@ -101,7 +92,7 @@ def start_timer(context: WorkflowContext, number: int, name: str, seconds: float
     if recorded is not None:
         return float(recorded.output or 0)
     until = database_time(context) + seconds
-    context.record(Checkpoint.of(context.run, number, name, json.dumps(until), serialization="json"))
+    context.journal.record(Checkpoint.of(context.run, number, name, json.dumps(until), serialization="json"))
     return until
 
 
@@ -120,7 +111,7 @@ def sleep(delay: timedelta | float) -> DurableCall:
     seconds = to_seconds("the delay of sleep()", delay)
     context.check_no_transaction("sleep()")
     number = context.take_number()
-    context.noted_wait = Awaited()
+    context.numbering.noted_wait = Awaited()
     sleeping = _sleep(context, number, seconds)
     return NonBlocking(sleeping) if _only_replays(context, number) else sleeping
 
@@ -137,11 +128,11 @@ def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
     until = start_timer(context, number, SLEEP, seconds)
     # A longer sleep needn't wait for the commit, because its timer is written with the suspension.
     if seconds <= settings().suspend_after:
-        context.await_writes()
+        context.journal.await_writes()
     yield from sleep_until(context, until)
     if context.numbering.is_concurrent and not context.deliveries.has(number) and not context.is_dry_run:
         if _only_replays(context, number):
             yield Pause(0)  # The call is on the event loop. Yielding moves the write below to a thread.
         # Record when the sleep ended, so that a replay can order it among the calls of other branches.
         params = {"step": number, "until": until}
-        context.commit(Change(context.fence, "update_sleep_ended", params, recorded_step=number))
+        context.journal.commit(Change(context.fence, "update_sleep_ended", params, recorded_step=number))

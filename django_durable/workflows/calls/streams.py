@@ -57,10 +57,10 @@ def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> 
             raise StreamClosed(context.run.id, key)
 
     def write(number: int) -> None:
-        check(context.commit(base.build_change(context, number, name, "insert_stream_value", params)))
+        check(context.journal.commit(base.build_change(context, number, name, "insert_stream_value", params)))
 
     def write_from_step() -> None:
-        with context.joining() as join:
+        with context.journal.joining() as join:
             check(join(base.build_unrecorded_change(context, "insert_stream_value", params)))
 
     if current_workflow() is None:

@@ -64,12 +64,13 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
     context = required("continue_as_new()")
     context.check_no_transaction("continue_as_new()")
     workflows.get(context.run.name).check_call(args, kwargs)
-    if context.broken_by is None:
+    reason = context.stop.reason
+    if reason is None:
         text = serializer.encode_call(args, kwargs)
         headers = build_restart_headers(context.run, args, kwargs)
-        context.broken_by = ContinuedAsNew(context.run.id, text, serializer.own().tag, headers)
+        reason = context.stop.set(ContinuedAsNew(context.run.id, text, serializer.own().tag, headers))
     context.branches.check_end()
-    raise context.broken_by
+    raise reason
 
 
 def restart(context: WorkflowContext, given: ContinuedAsNew) -> Outcome:
@@ -78,5 +79,5 @@ def restart(context: WorkflowContext, given: ContinuedAsNew) -> Outcome:
     The suspension keeps a run that restarts forever from holding its worker slot.
     """
     params = {"input": given.input, "serialization": given.serialization, "headers": given.headers}
-    context.commit(Change(context.fence, "update_continued_as_new", params, Evidence.DELETION))
+    context.journal.commit(Change(context.fence, "update_continued_as_new", params, Evidence.DELETION))
     return Waiting(Wait(until=context.run.started_at, purpose="its next round"))

@@ -49,17 +49,16 @@ class Remaining(NamedTuple):
 # Reads the runs, on a thread, and sets the values of the calls that it can record, in the given order.
 ResultPoll = Callable[[WorkflowContext, Sequence[ResultCall]], Remaining]
 
-_watchers: dict[WorkflowContext, Watcher] = {}
-
 
 async def watch(context: WorkflowContext, poll: ResultPoll, call: ResultCall, _: Cancellation) -> Any:
     """Wait until the awaited run's result is recorded, and return it.
 
     Raise Suspended if the calling run is suspended first.
     """
-    if context not in _watchers:
-        _watchers[context] = Watcher(context, poll)
-    return await _watchers[context].wait(call)
+    branches = context.branches
+    if branches.watcher is None:
+        branches.watcher = Watcher(context, poll)
+    return await branches.watcher.wait(call)
 
 
 class Watcher:
@@ -189,5 +188,5 @@ class Watcher:
 
     def _remove(self, call: ResultCall) -> asyncio.Future[None]:
         if len(self._callers) == 1:
-            del _watchers[self._context]
+            self._context.branches.watcher = None
         return self._callers.pop(call)

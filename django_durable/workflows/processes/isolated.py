@@ -51,7 +51,8 @@ from django_durable.workflows.processes.process_pool import EXIT_TIMEOUT, pool
 from django_durable.workflows.processes.supervision import Exit
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
-from django_durable.workflows.runtime.driver import is_draining, is_eager, record_loss
+from django_durable.workflows.runtime.driver import record_loss
+from django_durable.workflows.runtime.hooks import is_draining, is_eager
 from django_durable.workflows.runtime.threads import wait_uncancellable
 
 # The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
@@ -118,8 +119,8 @@ def call_in_process(
     pickled = _pickle_call(target, args, kwargs)
 
     def check() -> None:
-        if context is not None and context.broken_by is not None:
-            raise context.broken_by
+        if context is not None:
+            context.stop.check()
 
     ending = _repeat_if_interrupted(target, pickled, check, may_clean_up)
     return _unpack(target, ending)
@@ -236,7 +237,7 @@ def _repeat_if_interrupted(
         logger.warning("%s %s; retrying in %.1f s", target.title, ending.interruption, pause)
         with requesting_connection():
             _sleep(pause, check)
-        if context is not None and context.is_worker_stopping:
+        if context is not None and context.host.stopping.is_set():
             stopping = exceptions.WorkerStopping()
             record_loss(stopping, context)
             raise stopping  # Leave the run to another worker.
@@ -310,7 +311,7 @@ class ProcessCall:
         """
         process = self._process
         is_kept = False
-        running = [] if self._context is None else self._context.process_calls
+        running = [] if self._context is None else self._context.activity.process_calls
         running.append(self)
         try:
             lend_connections()
@@ -395,16 +396,17 @@ class ProcessCall:
                 self._began = time.monotonic() - self._seconds_used.pop()
             case Kind.REPORT if self._context is not None:
                 on_error = partial(record_loss, context=self._context)
-                self._context.writer.reporter.report(pickle.loads(message.payload), 0.0, on_error)
+                self._context.host.writer.reporter.report(pickle.loads(message.payload), 0.0, on_error)
             case Kind.QUERY if self._context is not None:
+                reporter = self._context.host.writer.reporter
                 try:
-                    answer = pickle.dumps(self._context.writer.reporter.fetch(pickle.loads(message.payload)))
+                    answer = pickle.dumps(reporter.fetch(pickle.loads(message.payload)))
                 except Error as error:  # The code that sent the query gets the error.
                     answer = pickle.dumps(error)
                 self._process.send(ChannelMessage(Kind.ROWS, answer))
 
     def _waiting_for(self, obstacle: Obstacle) -> AbstractContextManager[None]:
-        return nullcontext() if self._context is None else self._context.waiting_for(obstacle)
+        return nullcontext() if self._context is None else self._context.activity.waiting_for(obstacle)
 
     def _finish(self) -> bool:
         """Wait until the process is ready for another call or has exited. Return whether it is ready."""

@@ -18,7 +18,7 @@ from importlib import import_module
 from inspect import iscoroutinefunction
 from operator import attrgetter
 from types import FrameType
-from typing import Any, NoReturn
+from typing import Any
 
 from django.db import connections
 from django.db.backends.signals import connection_created
@@ -71,6 +71,9 @@ from django_durable.workflows.processes.worker_link import RemoteSlot, WorkerLin
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow, step_here
+from django_durable.workflows.state.host import Host
+from django_durable.workflows.state.journal import Journal
+from django_durable.workflows.state.stop import Stop
 
 SOFT_TIMEOUT = "{} reached its soft timeout of {:g} s"
 NOT_IN_MODULE = (
@@ -350,7 +353,7 @@ def _call_in_context(
         if run is not None:
             writer = Writer(using)
             writer.reporter = stack.enter_context(closing(ProcessReporter(worker, writer)))
-            context = WorkflowContext(run, {}, writer, using, _call_no_step)
+            context = WorkflowContext(Journal(run, {}, Host(writer), Stop(run)))
             stack.enter_context(routing.DatabaseScope(using))
             stack.enter_context(running_workflow(context))
             token = is_in_run.set(True)
@@ -371,14 +374,6 @@ def _call_in_context(
         return call_async(
             function, using, worker.guard_connection_wait, is_reused=target.limits.reuses_process
         )
-
-
-def _call_no_step(*call: Any) -> NoReturn:
-    """A placeholder for the `call_step` argument of a task process's `WorkflowContext`.
-
-    It is never called, because a step that is called inside another step isn't recorded.
-    """
-    raise AssertionError(call)
 
 
 def _call_with_soft_timeout(target: Target, function: Callable[[], Any], started: float) -> Any:

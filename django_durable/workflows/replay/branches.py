@@ -7,8 +7,9 @@ second call raises AsyncBodyNeeded if it could race with another task.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Container, Iterator
+from collections.abc import Callable, Container, Coroutine, Iterator
 from contextlib import contextmanager
+from contextvars import Context
 from dataclasses import dataclass, field
 from itertools import count
 from types import FrameType
@@ -19,6 +20,7 @@ from django_durable import compat
 from django_durable.core.run import Wait
 from django_durable.exceptions import AsyncBodyNeeded
 from django_durable.workflows.replay.numbering import Branch, TaskScope
+from django_durable.workflows.state.stop import Stop
 
 WHY = "several concurrent tasks make durable calls"
 INSTEAD = "make the workflow async, so that a replay can tell their calls apart"
@@ -54,6 +56,12 @@ class OrderedFuture(NamedHash, asyncio.Future[Any]):
 class Branches:
     """Tracks the asyncio tasks of an async workflow, and what their durable calls are waiting for."""
 
+    stop: Stop
+    # Whether the function has tasks, timers or a history. Until it does, it needs no `ResultOrder`.
+    may_race: bool = False
+    is_on_other_loop: bool = False  # whether it runs on an async test's loop, which reports nothing
+    last_result: int = 0  # the step number of the last result that it has received
+    given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled
     tasks: dict[asyncio.Task[Any], TaskScope] = field(default_factory=dict)  # unfinished tasks
     running: int = 0
     waits: list[Wait] = field(default_factory=list)
@@ -66,8 +74,27 @@ class Branches:
     # that preceded it.
     postponed: dict[asyncio.Task[Any], tuple[asyncio.CancelledError, int]] = field(default_factory=dict)
     main: dict[asyncio.Task[Any], TaskScope] = field(default_factory=dict)  # the body's task, while it runs
-    check_end: Callable[[], None] = lambda: None  # ends the body if the execution is broken
+    check_end: Callable[[], None] = lambda: None  # ends the body if `stop` has a reason
     cancel_task: Callable[[asyncio.Task[Any]], object] = asyncio.Task.cancel
+    watcher: Any = None  # the `Watcher` that polls while tasks await the results of other runs
+    background: set[asyncio.Task[None]] = field(default_factory=set)
+    variables: Context | None = None  # the context variables of those background tasks
+
+    def start_background(self, work: Coroutine[Any, Any, None]) -> None:
+        """Start a task for a query that no call awaits. If it fails, the workflow function is stopped."""
+
+        async def await_work() -> None:
+            try:
+                await work
+            except BaseException as error:
+                self.stop.set(error)
+                self.check_end()
+
+        assert self.variables is not None, "an async body is executing"
+        # The loop's task factory would make it a branch.
+        task = asyncio.Task(await_work(), context=self.variables.copy())
+        self.background.add(task)
+        task.add_done_callback(self.background.discard, context=Context())
 
     def started(self, task: asyncio.Task[Any], scope: TaskScope) -> None:
         self.tasks[task] = scope
@@ -161,8 +188,8 @@ def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:
 
 
 @contextmanager
-def cancelled_when(loss: Callable[[], BaseException | None]) -> Iterator[None]:
-    """Call `loss()` regularly. If it returns an error, cancel the async block and raise that error."""
+def cancelled_by(stop: Stop) -> Iterator[None]:
+    """Cancel the async block as soon as the workflow function must stop, and raise the reason."""
     loop = asyncio.get_running_loop()
     task = asyncio.current_task()
     reason: BaseException | None = None
@@ -170,7 +197,7 @@ def cancelled_when(loss: Callable[[], BaseException | None]) -> Iterator[None]:
 
     def check() -> None:
         nonlocal reason, timer
-        reason = loss()
+        reason = stop.reason
         if reason is None:
             timer = loop.call_later(CHECK_INTERVAL, check)
         elif task is not None:

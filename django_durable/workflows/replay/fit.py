@@ -10,14 +10,11 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections import deque
-from collections.abc import Iterable, Sized
-from typing import ClassVar, NoReturn, Protocol
-from weakref import proxy
+from collections.abc import Iterable
 
 from django.utils.functional import cached_property
 
 from django_durable.core.record_names import ENQUEUES, PATCH
-from django_durable.core.run import Run
 from django_durable.exceptions import CallLeftBehind, UnexpectedStep, UnknownPatch
 from django_durable.registry import workflows
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
@@ -25,6 +22,8 @@ from django_durable.workflows.replay.branches import Branches
 from django_durable.workflows.replay.legacy import FIRST
 from django_durable.workflows.replay.numbering import Branch, Numbering, get_branch_name, is_keyed
 from django_durable.workflows.replay.result_order import ResultOrder
+from django_durable.workflows.state.activity import Activity
+from django_durable.workflows.state.journal import Journal
 
 POLL_INTERVAL = 0.005  # seconds
 # A replay has stalled after this many polls without progress. Counting polls rather than seconds ignores the
@@ -41,52 +40,37 @@ FEWER_CALLS = (
 logger = logging.getLogger("django_durable.bodies")
 
 
-class ReplayState(Protocol):
-    """The attributes of `WorkflowContext` that `Fit` uses to compare a replay with the run's history.
+def build_mismatch(run_id: str, number: int, recorded: str, called: str) -> BaseException:
+    """Return the error for a call at step `number` that differs from the recorded one.
 
-    `Fit` only reads them, except for `broken_by`, where it stores the error that stops the replay.
+    `recorded` is the name in the history, and `called` is the name of the call that was made instead.
     """
-
-    is_dry_run: ClassVar[bool]
-    run: Run
-    history: dict[int, StoredCheckpoint]
-    calls: int
-    broken_by: BaseException | None
-
-    @property
-    def thread_calls(self) -> Sized: ...
-    @property
-    def numbering(self) -> Numbering: ...
-    @property
-    def branches(self) -> Branches: ...
-    @property
-    def deliveries(self) -> ResultOrder: ...
+    if recorded.startswith(PATCH):
+        return UnknownPatch(run_id, number, recorded, f"calls {called!r} there")
+    return UnexpectedStep(run_id, number, recorded, called)
 
 
 class Fit:
-    """Checks that a replayed workflow function makes the calls that are recorded in its run's history.
+    """Stops a replayed workflow function that doesn't make the calls in its run's history."""
 
-    On a mismatch, it stops the replay by storing an error in `context.broken_by`.
-    """
-
-    def __init__(self, context: ReplayState) -> None:
-        self._context: ReplayState = proxy(context)  # A cycle would keep the history in memory.
+    def __init__(
+        self,
+        journal: Journal,
+        numbering: Numbering,
+        branches: Branches,
+        deliveries: ResultOrder | None,  # None for a sync function
+        activity: Activity,
+    ) -> None:
+        self._journal = journal
+        self._stop = journal.stop
+        self._numbering = numbering
+        self._branches = branches
+        self._deliveries = deliveries
+        self._activity = activity
         self.changed_calls: list[str] = []  # the calls that a dry run has made with other arguments
         self._has_caught_up = False
         self._waiting: set[str] = set()  # the names of the branches that have called `catch_up`
         self._lock = asyncio.Lock()
-
-    def reject_call(self, number: int, recorded: str, called: str) -> NoReturn:
-        """Stop the replay with an error, because the call at step `number` differs from the recorded one.
-
-        `recorded` is the name in the history, and `called` is the name of the call that was made instead.
-        """
-        context = self._context
-        if recorded.startswith(PATCH):
-            context.broken_by = UnknownPatch(context.run.id, number, recorded, f"calls {called!r} there")
-        else:
-            context.broken_by = UnexpectedStep(context.run.id, number, recorded, called)
-        raise context.broken_by
 
     async def catch_up(self, number: StepNumber) -> None:
         """Make a new call of an async workflow wait until all the run's recorded calls have been replayed.
@@ -106,18 +90,17 @@ class Fit:
                         row for row in self._ahead if get_branch_name(row.key) not in self._waiting
                     )
             self._has_caught_up = True
-        if self._context.broken_by is not None:
-            raise self._context.broken_by
+        self._stop.check()
 
     def check_branches(self) -> None:
         """Stop the replay with CallLeftBehind if it has skipped a recorded asyncio task or `keyed()` block.
 
         This is checked before the run ends or is suspended.
         """
-        started = self._context.numbering.branches
+        started = self._numbering.branches
         self._stop_at_first(
             row
-            for row in self._context.history.values()
+            for row in self._journal.history.values()
             if (name := get_branch_name(row.key)) not in started
             and (self._find_owner(row) is not None or (is_keyed(name) and "/" not in name))
         )
@@ -127,23 +110,23 @@ class Fit:
 
         A skipped asyncio task or patch() is an error. Other skipped calls only log a warning.
         """
-        context = self._context
+        run = self._journal.run
         self.check_branches()
-        if context.broken_by is not None:
+        if self._stop.reason is not None:
             return
         skipped = self.find_skipped()
         if marks := [row for row in skipped if row.name.startswith(PATCH)]:
-            context.broken_by = UnknownPatch(context.run.id, marks[0].step, marks[0].name, "ends before that")
-        elif skipped and not context.is_dry_run:
-            logger.warning(FEWER_CALLS, context.run.name, context.run.id, skipped[0].name, skipped[0].step)
+            self._stop.set(UnknownPatch(run.id, marks[0].step, marks[0].name, "ends before that"))
+        elif skipped and not self._journal.host.is_dry_run:
+            logger.warning(FEWER_CALLS, run.name, run.id, skipped[0].name, skipped[0].step)
 
     def find_skipped(self) -> list[StoredCheckpoint]:
         """Return the recorded calls that the workflow function should make, but hasn't made so far."""
-        return list(filter(self._is_skipped, self._context.history.values()))
+        return list(filter(self._is_skipped, self._journal.history.values()))
 
     def find_later_call(self, *, is_from_group: bool) -> StoredCheckpoint | None:
         """Return a recorded call from beyond the point where this replay failed, or None."""
-        scopes = self._context.branches.get_unfinished().values()
+        scopes = self._branches.get_unfinished().values()
         unfinished = {branch for scope in scopes for branch in scope.branches}
         for row in self.find_skipped():
             owner = self._find_owner(row)
@@ -156,21 +139,20 @@ class Fit:
         return None
 
     def _is_skipped(self, row: StoredCheckpoint) -> bool:
-        context = self._context
-        if row.step < 0 or context.numbering.has_taken(row.step):
+        if row.step < 0 or self._numbering.has_taken(row.step):
             return False
-        if row.name in ENQUEUES and workflows.get(context.run.name).may_do_without_steps:
+        if row.name in ENQUEUES and workflows.get(self._journal.run.name).may_do_without_steps:
             return False  # A retried task may have fewer jobs to enqueue.
         # A task that was cancelled may have got further the first time.
         owner = self._find_owner(row)
-        return not (context.branches.has_cancelled_task if owner is None else owner.was_cancelled)
+        return not (self._branches.has_cancelled_task if owner is None else owner.was_cancelled)
 
     def _find_owner(self, row: StoredCheckpoint) -> Branch | None:
         """Return the branch (workflow function, asyncio task or `keyed()` block) that recorded this call.
 
         If this replay hasn't started that branch, return its nearest ancestor that has started, or None.
         """
-        return None if row.step >= FIRST else self._context.numbering.find_nearest(get_branch_name(row.key))
+        return None if row.step >= FIRST else self._numbering.find_nearest(get_branch_name(row.key))
 
     @cached_property
     def _ahead(self) -> deque[StoredCheckpoint]:
@@ -183,35 +165,34 @@ class Fit:
 
     async def _wait_for_replay(self) -> bool:
         """Wait until all recorded calls are replayed, and return True. Return False if the replay stalls."""
-        context = self._context
+        assert self._deliveries is not None, "only an async function waits for its replay"
         ahead = self._ahead
-        patience = STALL_POLLS_OF_DRY_RUN if context.is_dry_run else STALL_POLLS
+        patience = STALL_POLLS_OF_DRY_RUN if self._journal.host.is_dry_run else STALL_POLLS
         polls = 0
-        while context.broken_by is None:
+        while self._stop.reason is None:
             while ahead and not self._is_skipped(ahead[0]):
                 ahead.popleft()
             if not ahead:
                 break
-            calls = context.calls
+            calls = self._journal.calls
             await asyncio.sleep(POLL_INTERVAL)
-            has_progressed = context.calls != calls or context.deliveries.is_replaying
+            has_progressed = self._journal.calls != calls or self._deliveries.is_replaying
             polls = 0 if has_progressed else polls + 1
             if polls and not polls % patience:
-                is_busy = context.thread_calls or self._find_busy(ahead)
+                is_busy = self._activity.thread_calls or self._find_busy(ahead)
                 if not is_busy or polls == STALLS * STALL_POLLS:
                     return False
         return True
 
     def _find_busy(self, rows: Iterable[StoredCheckpoint]) -> set[Branch]:
         """Return the branches (asyncio tasks) that are busy and may yet replay the calls in `rows`."""
-        context = self._context
         # Leave out a branch that only waits for a timer or I/O after starting a task that isn't in the
         # history. That task's function may have been renamed, and would then repeat the recorded calls.
-        new = self._waiting - {get_branch_name(row.key) for row in context.history.values()}
-        timed = context.deliveries.timers.get_tasks()
-        return context.branches.find_busy() | {
+        new = self._waiting - {get_branch_name(row.key) for row in self._journal.history.values()}
+        timed = set() if self._deliveries is None else self._deliveries.timers.get_tasks()
+        return self._branches.find_busy() | {
             branch
-            for branch in context.branches.find_wakeable(timed).intersection(map(self._find_owner, rows))
+            for branch in self._branches.find_wakeable(timed).intersection(map(self._find_owner, rows))
             if not any(name.startswith(f"{branch.name}/") for name in new)
         }
 
@@ -220,12 +201,12 @@ class Fit:
 
         A call doesn't count as skipped while the asyncio task that should make it is still working.
         """
-        context = self._context
-        if context.broken_by is not None:
+        if self._stop.reason is not None:
             return
         skipped = list(filter(self._is_skipped, rows))
         if not skipped:
             return
         busy = self._find_busy(skipped)
         if row := next((row for row in skipped if self._find_owner(row) not in busy), None):
-            context.broken_by = CallLeftBehind(context.run.id, row.step, row.name, row.key or f":{row.step}")
+            run_id = self._journal.run.id
+            self._stop.set(CallLeftBehind(run_id, row.step, row.name, row.key or f":{row.step}"))

@@ -25,6 +25,7 @@ from django_durable import compat
 from django_durable.core.record_names import TIMERS
 from django_durable.exceptions import TooManyBranches, UncountedTask, UnorderedTask
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+from django_durable.workflows.replay.records import Awaited
 
 LAST = (1 << 31) - 1  # the maximum of an integer column; no call has this number
 LONGEST_NAME = 200  # characters; a longer branch name is hashed
@@ -187,6 +188,7 @@ class Numbering:
         # made calls.
         self._order: dict[int, int] | None = None if in_order.has_only_body_calls else {}
         self.noted: list[StepNumber] | None = None  # collects the numbers of the call that is beginning
+        self.noted_wait: Awaited | None = None  # what that call waits for, if it is a wait
 
     @property
     def branch(self) -> Branch:

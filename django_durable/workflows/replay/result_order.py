@@ -18,10 +18,12 @@ from typing import Any
 
 from django_durable.core.record_names import CURSOR, ENQUEUE, SLEEP, TIMERS
 from django_durable.runs.checkpoints import StoredCheckpoint, is_before_callbacks
-from django_durable.workflows.replay.commit_order import CommitOrder
-from django_durable.workflows.replay.numbering import current_task
-from django_durable.workflows.replay.timers import SKIP_AFTER, AsyncExecution, Timers
+from django_durable.workflows.replay.branches import Branches
+from django_durable.workflows.replay.numbering import Numbering, current_task
+from django_durable.workflows.replay.timers import SKIP_AFTER, Timers
 from django_durable.workflows.replay.wake_order import WakeOrder
+from django_durable.workflows.state.commit_order import CommitOrder
+from django_durable.workflows.state.journal import Journal
 
 # After this many loop iterations, a workflow function counts as idle even if it is still busy. It may be
 # waiting for the next result in a loop around asyncio.sleep(0).
@@ -70,25 +72,26 @@ class Waiter:
 class ResultOrder:
     """Delivers results and timers to an async workflow in their recorded order. Use it only on the loop."""
 
-    def __init__(self, context: AsyncExecution) -> None:
-        ended = sorted(filter(_has_ended, context.history.values()), key=_get_time)
+    def __init__(self, journal: Journal, numbering: Numbering, branches: Branches) -> None:
+        ended = sorted(filter(_has_ended, journal.history.values()), key=_get_time)
         self._indexes = {row.step: index for index, row in enumerate(ended)}
         self._starts = {row.step for row in ended if row.name == ENQUEUE and row.error is None}
         self._undelivered = dict.fromkeys(range(len(ended)))  # in order
-        self._numbering = context.numbering
+        self._journal = journal
+        self._numbering = numbering
         self._waiters: list[Waiter] = []  # a heap
         self._after_replay: deque[Waiter] = deque()
         self._loading: dict[asyncio.Task[Any] | None, int] = {}  # the index that each task is replaying
         self._to_cancel: set[int] = set()  # the indexes of calls that the workflow has yet to cancel again
         self._timer_position: int | None = None  # the position of the timers that are due
-        self._least_iterations = ITERATIONS_TO_REACT if context.is_on_other_loop else 1
+        self._least_iterations = ITERATIONS_TO_REACT if branches.is_on_other_loop else 1
         self._is_scheduled = False
         self._skip_timer: asyncio.TimerHandle | None = None
         self._own_context = Context()  # The callbacks of this class don't count as the workflow's.
         self.callbacks = 0  # how many callbacks the event loop has scheduled for the workflow function
         self.commits = CommitOrder()  # for the results that this execution records
-        self.timers = Timers(context, self.schedule)
-        self.wake_order = WakeOrder(context, self.timers, self.schedule)
+        self.timers = Timers(journal, numbering, branches, self.schedule)
+        self.wake_order = WakeOrder(journal, branches, self.timers, self.schedule)
 
     def has(self, number: int) -> bool:
         """Return whether the history shows that the call with this step number has ended."""
@@ -143,6 +146,10 @@ class ResultOrder:
     @contextmanager
     def executing(self, numbers: Sequence[int]) -> Iterator[None]:
         """Keep later results from overtaking that of the new call with these step numbers."""
+        if not self._numbering.is_concurrent:
+            yield
+            return
+        self._journal.commit_order = self.commits
         self.commits.begin_call(current_task(), numbers)
         try:
             yield

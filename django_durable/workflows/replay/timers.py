@@ -16,51 +16,22 @@ import json
 import math
 import time
 from collections import defaultdict, deque
-from collections.abc import Callable, Coroutine, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from contextvars import Context
 from types import FrameType
-from typing import Any, ClassVar, NamedTuple, Protocol
-from weakref import proxy
+from typing import Any, NamedTuple
 
 from django_durable.core.formats import ASYNCIO_HEADERS
 from django_durable.core.record_names import ASYNCIO_TIMER
-from django_durable.core.run import Run
 from django_durable.database.statements import plain_array, text_array
-from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.branches import CHECK_INTERVAL, Branches
 from django_durable.workflows.replay.numbering import Numbering, TaskScope, current_task
+from django_durable.workflows.state.journal import Journal
 
 # The records of timers count down from this step number, far from those of failed attempts.
 FIRST_TIMER = -(1 << 29)
 SKIP_AFTER = 0.1  # seconds for which a replay waits for a recorded call or timer that the code hasn't reached
-
-
-class AsyncExecution(Protocol):
-    """The attributes of `WorkflowContext` that are needed to resume an async workflow in the right order."""
-
-    is_dry_run: ClassVar[bool]
-    run: Run
-    using: str
-    history: dict[int, StoredCheckpoint]
-    timer_records: Sequence[StoredCheckpoint]
-    calls: int
-    last_result: int
-    in_worker: bool
-    is_on_other_loop: bool
-
-    @property
-    def numbering(self) -> Numbering: ...
-    @property
-    def branches(self) -> Branches: ...
-    @property
-    def is_ending(self) -> bool: ...
-    @property
-    def is_plain_task(self) -> bool: ...
-
-    def estimate_time(self) -> float: ...
-    def start_background(self, work: Coroutine[Any, Any, None]) -> None: ...
-    async def commit_from_loop(self, change: Change) -> None: ...
 
 
 class Site(NamedTuple):
@@ -96,12 +67,11 @@ class TimerRecord(NamedTuple):
 class Timer(asyncio.TimerHandle):
     """A timer of a workflow function. When it is due, it waits for its turn before it fires."""
 
-    alias = ""
-
     def __init__(
         self,
         timers: Timers,
         key: str,
+        alias: str,
         scope: TaskScope,
         when: float,
         callback: Callable[[], object],
@@ -112,6 +82,7 @@ class Timer(asyncio.TimerHandle):
         self.scope = scope
         self.task = current_task()
         self.key = key
+        self.alias = alias
         self.delay = when - self.loop.time()
         self.deadline = when  # on the loop's clock
         self._timers = timers
@@ -141,15 +112,19 @@ class Timer(asyncio.TimerHandle):
 class Timers:
     """The timers of one execution of an async workflow. `schedule()` asks `ResultOrder` for a turn."""
 
-    def __init__(self, context: AsyncExecution, schedule: Callable[[], None]) -> None:
-        self._context: AsyncExecution = proxy(context)  # A cycle would keep the history in memory.
+    def __init__(
+        self, journal: Journal, numbering: Numbering, branches: Branches, schedule: Callable[[], None]
+    ) -> None:
+        self._journal = journal
+        self._numbering = numbering
+        self._branches = branches
         self._schedule = schedule
         self._records = {
             row.key or "": TimerRecord(row.step, **json.loads(row.output or "{}"))
-            for row in context.timer_records
+            for row in journal.timer_records
         }
         self._aliases = {record.alias: key for key, record in self._records.items()}
-        self._lowest_step = min((row.step for row in context.timer_records), default=FIRST_TIMER + 1)
+        self._lowest_step = min((row.step for row in journal.timer_records), default=FIRST_TIMER + 1)
         fired = sorted((each.position, key) for key, each in self._records.items() if each.after is not None)
         self._count = fired[-1][0] + 1 if fired else 0
         self._following: dict[int | None, list[str]] = defaultdict(list)  # the keys that fired after a call
@@ -165,7 +140,6 @@ class Timers:
         self.surviving: list[tuple[Timer, float]] = []  # with their deadlines on the monotonic clock
         self._skip_timer: asyncio.TimerHandle | None = None
         self._is_recording = False
-        self._last_call = context.last_result
         self.last_result_at = time.monotonic()
 
     @property
@@ -178,7 +152,7 @@ class Timers:
         return {timer.task for timer in self.pending.values()}
 
     def has_expired_record(self) -> bool:
-        now = self._context.estimate_time()
+        now = self._journal.estimate_time()
         return any(record.until <= now for record in self._records.values())
 
     def start(
@@ -189,17 +163,16 @@ class Timers:
         key = branch.name_next(f"{site.function}@{site.line}")
         alias = branch.name_next(f"{site.function}({when - asyncio.get_running_loop().time():.2g})")
         key = self._choose_key(key, alias)
-        timer = Timer(self, key, scope, when, callback, context)
-        timer.alias = alias
+        timer = Timer(self, key, alias, scope, when, callback, context)
         self.pending[key] = timer
         record = self._records.get(key)
         if record is None:
             timer.set_alarm(when)
             return timer
-        seconds_left = record.until - self._context.estimate_time()
+        seconds_left = record.until - self._journal.estimate_time()
         # An overdue timer needs its alarm only if the replay stalls.
         timer.set_alarm(timer.loop.time() + seconds_left if seconds_left > 0 else when)
-        if seconds_left <= 0 and not self._context.is_dry_run:
+        if seconds_left <= 0 and not self._journal.host.is_dry_run:
             self.overdue[key] = record.until
         if key in self._skipped:
             self._next.append(key)
@@ -222,18 +195,18 @@ class Timers:
         self.overdue.pop(timer.key, None)
         self._due.pop(timer.key, None)
         if timer.key in self._records:
-            self._ended[timer.key] = self._context.calls
+            self._ended[timer.key] = self._journal.calls
 
     def follow(self, number: int) -> None:
         """Note that the workflow has received the result of this call, and line up the timers after it."""
-        self._last_call = number
+        self._branches.last_result = number
         self.last_result_at = time.monotonic()
         self._next.extend(self._following.pop(number, ()))
         if self._next or self._due or self.overdue:
             self._schedule()
 
     def note_due(self, timer: Timer) -> None:
-        if self._context.is_ending or self._context.is_plain_task:
+        if self._journal.stop.is_ending or self._journal.is_plain_task:
             timer.fire()
         else:
             self._due[timer.key] = timer
@@ -249,29 +222,29 @@ class Timers:
 
     def record_due(self, *, is_stalled: bool = False) -> None:
         """Record that the due timers fire after the last result, and give them the next turns."""
-        context = self._context
+        journal = self._journal
         keys = []
         for key, timer in list(self._due.items()):
             if key in self.overdue and not is_stalled:
                 continue
             del self._due[key]
-            if context.branches.is_at_gate_within(timer.scope):
+            if self._branches.is_at_gate_within(timer.scope):
                 # A pause or a shutdown must not make a step time out, so the timer starts over.
                 timer.set_alarm(timer.loop.time() + max(timer.delay, CHECK_INTERVAL))
                 continue
-            self._set_record(key, timer.alias, context.estimate_time(), after=self._last_call)
+            self._set_record(key, timer.alias, journal.estimate_time(), after=self._branches.last_result)
             keys.append(key)
         self._next.extend(keys)
-        if keys and not (context.is_dry_run or context.is_ending):
+        if keys and not (journal.host.is_dry_run or journal.stop.is_ending):
             # Outside a worker, the write may have to wait for the very step that the timer is to cancel.
             # It still comes before all later writes, because they use the same thread.
-            self._is_recording = context.in_worker
-            context.start_background(self._commit(self._build_change(keys)))
+            self._is_recording = journal.host.in_worker
+            self._branches.start_background(self._commit(self._build_change(keys)))
         self._schedule()
 
     async def _commit(self, change: Change) -> None:
         try:
-            await self._context.commit_from_loop(change)
+            await self._journal.commit_from_loop(change)
         finally:
             self._is_recording = False
             self._schedule()
@@ -338,7 +311,7 @@ class Timers:
         else:
             self._lowest_step -= 1
             step = self._lowest_step
-        call = max(self._context.numbering.highest, 1)
+        call = max(self._numbering.highest, 1)
         self._records[key] = TimerRecord(step, alias, until, call, after, self._count)
         self._count += after is not None
 
@@ -351,4 +324,4 @@ class Timers:
             "outputs": text_array(record.dumps() for record in records.values()),
             "headers": json.dumps(ASYNCIO_HEADERS),
         }
-        return Change(self._context.run.fence, "insert_timers", params)
+        return Change(self._journal.run.fence, "insert_timers", params)

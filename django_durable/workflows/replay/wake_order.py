@@ -11,8 +11,6 @@ import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
-from typing import NamedTuple
-from weakref import proxy
 
 from asgiref.sync import sync_to_async
 
@@ -20,18 +18,12 @@ from django_durable.core.record_names import ENQUEUE, SLEEP, TIMERS
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import text_array
-from django_durable.workflows.replay.timers import AsyncExecution, Timers
+from django_durable.workflows.replay.branches import Branches
+from django_durable.workflows.replay.records import Awaited
+from django_durable.workflows.replay.timers import Timers
+from django_durable.workflows.state.journal import Journal
 
 Subject = tuple[str, str, str]  # "message", "event" or "result"; the id of a run; a topic or key
-
-
-class Awaited(NamedTuple):
-    """What a call such as recv() waits for, apart from its timeout."""
-
-    mailboxes: Sequence[str] = ()
-    events: Sequence[tuple[str, str]] = ()  # (run id, key)
-    runs: Sequence[str] = ()
-    needs_all: bool = False  # whether the call waits for all of these things, instead of for the first
 
 
 @dataclass(slots=True, eq=False)
@@ -45,8 +37,11 @@ class HeldWait:
 class WakeOrder:
     """Holds back the waits of a woken run for as long as an earlier timer has yet to fire, and vice versa."""
 
-    def __init__(self, context: AsyncExecution, timers: Timers, schedule: Callable[[], None]) -> None:
-        self._context: AsyncExecution = proxy(context)  # A cycle would keep the history in memory.
+    def __init__(
+        self, journal: Journal, branches: Branches, timers: Timers, schedule: Callable[[], None]
+    ) -> None:
+        self._journal = journal
+        self._branches = branches
         self._timers = timers
         self._schedule = schedule
         self._held: dict[int, HeldWait] = {}  # by step number
@@ -54,19 +49,19 @@ class WakeOrder:
         self._times: dict[Subject, float] = {}  # infinite for what hasn't happened yet
         self._is_reading = False
         # Whether any timer or sleep may still turn out to be overdue.
-        self.is_active = bool(context.history or context.timer_records) and not context.is_dry_run
+        self.is_active = bool(journal.history or journal.timer_records) and not journal.host.is_dry_run
 
     async def hold(self, numbers: Sequence[int], awaited: Awaited) -> None:
         """Wait until it is this call's turn to look for what it awaits. Call `leave()` once it has."""
-        context = self._context
-        rows = [context.history[number] for number in numbers if number in context.history]
+        journal = self._journal
+        rows = [journal.history[number] for number in numbers if number in journal.history]
         runs = [*awaited.runs, *(row.child for row in rows if row.name == ENQUEUE and row.child)]
         subjects = [
-            *(("message", context.run.id, topic) for topic in awaited.mailboxes),
+            *(("message", journal.run.id, topic) for topic in awaited.mailboxes),
             *(("event", run_id, key) for run_id, key in awaited.events),
             *(("result", run_id, "") for run_id in runs if statements.is_storable(run_id)),
         ]
-        now = context.estimate_time()
+        now = journal.estimate_time()
         deadlines = [float(row.output or 0) for row in rows if row.name == SLEEP or row.name in TIMERS]
         deadline = min((each for each in deadlines if each <= now), default=math.inf)
         released = asyncio.get_running_loop().create_future()
@@ -91,12 +86,12 @@ class WakeOrder:
             return False
         overdue = self._timers.overdue
         first_deadline = min([math.inf, *overdue.values(), *(each.deadline for each in self._held.values())])
-        if first_deadline == math.inf or self._context.is_ending:
+        if first_deadline == math.inf or self._journal.stop.is_ending:
             self.is_active = False
             return self._release(list(self._held), must_end=False)
         if unknown := {each for wait in self._held.values() for each in wait.subjects} - self._times.keys():
             self._is_reading = True
-            self._context.start_background(self._read_times(list(unknown)))
+            self._branches.start_background(self._read_times(list(unknown)))
             return False
         if earlier := [key for key, wait in self._held.items() if self._get_time(wait) <= first_deadline]:
             return self._release(earlier)
@@ -125,7 +120,7 @@ class WakeOrder:
 
     async def _read_times(self, subjects: list[Subject]) -> None:
         kinds, runs, keys = map(text_array, zip(*subjects, strict=True))
-        using = self._context.using
+        using = self._journal.host.writer.using
         params = {"kinds": kinds, "runs": runs, "keys": keys}
         read = partial(statements.fetch, "select_wait_ends", params, using)
         try:

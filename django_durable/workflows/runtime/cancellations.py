@@ -17,8 +17,9 @@ from django_durable.core.record_names import GIVEN_UP
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.writes import Change
+from django_durable.workflows.replay.fit import build_mismatch
+from django_durable.workflows.replay.records import Awaited
 from django_durable.workflows.replay.result_order import UNRECORDED
-from django_durable.workflows.replay.wake_order import Awaited
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.tasks import MARGIN, WorkflowTask
 from django_durable.workflows.runtime.threads import await_uncancellable
@@ -71,10 +72,10 @@ class CallCancellation(Cancellation):
     def note(self, error: asyncio.CancelledError) -> None:
         self.error = error
         if not self.has_result:  # Keep a step that is still running from recording its result.
-            self._context.given_up.setdefault(self._call.number, self._context.calls)
+            self._context.branches.given_up.setdefault(self._call.number, self._context.journal.calls)
 
     def note_unless_ending(self, error: asyncio.CancelledError) -> None:
-        if self._context.is_ending:
+        if self._context.stop.is_ending:
             raise error
         self.note(error)
 
@@ -90,8 +91,8 @@ class CallCancellation(Cancellation):
             self.check()
             return
         self.has_result = True
-        self._context.given_up.pop(self._call.number, None)
-        if self._context.is_ending:
+        self._context.branches.given_up.pop(self._call.number, None)
+        if self._context.stop.is_ending:
             self.check()
 
     def postpone(self) -> None:
@@ -123,15 +124,15 @@ class CallCancellation(Cancellation):
         self.note(error)
         # If the CancelledError makes the run fail, a retry treats this call as the failed step.
         context.record_failure(error, (call.number,))
-        if context.is_ending:
+        if context.stop.is_ending:
             return
         if self.find_record() is not None:
             await deliveries.wait_for_turn(call.number, call.order, self.note_unless_ending)
             return
         is_complete = await deliveries.wait_for_replay(self.note_unless_ending)
-        if is_complete and not (context.is_ending or context.is_dry_run):
-            with context.executing(call.numbers):
-                await await_uncancellable(context.commit_from_loop(self._build_record()), self.note)
+        if is_complete and not (context.stop.is_ending or context.is_dry_run):
+            with context.deliveries.executing(call.numbers):
+                await await_uncancellable(context.journal.commit_from_loop(self._build_record()), self.note)
                 await deliveries.wait_for_turn(call.number, UNRECORDED, self.note_unless_ending)
 
     def find_record(self) -> StoredCheckpoint | None:
@@ -145,8 +146,8 @@ class CallCancellation(Cancellation):
         # The start of a child stands. The cancellation takes the place of its result.
         has_started_child = call.number in context.awaited.started_steps
         number = call.numbers[1] if has_started_child else call.number
-        context.given_up.setdefault(number, context.given_up[call.number])
-        seconds = time.monotonic() - context.began
+        context.branches.given_up.setdefault(number, context.branches.given_up[call.number])
+        seconds = time.monotonic() - context.activity.began
         params = {
             "step": number,
             "name": GIVEN_UP,
@@ -168,12 +169,14 @@ class CallCancellation(Cancellation):
         call = self._call
         recorded = json.loads(record.output or "{}")
         if recorded["call"] != call.title:
-            context.fit.reject_call(call.number, recorded["call"], call.title)
+            raise context.stop.set(build_mismatch(context.run.id, call.number, recorded["call"], call.title))
         self.check()
         with context.deliveries.expecting_cancel(call.order):
             # Before version 0.7.0, timers weren't recorded, so one may take as long as it did originally.
-            await asyncio.sleep(max(recorded["seconds"] - (time.monotonic() - context.began), 0) + MARGIN)
+            await asyncio.sleep(
+                max(recorded["seconds"] - (time.monotonic() - context.activity.began), 0) + MARGIN
+            )
         context.check_live_call(call.number, GIVEN_UP)
         deletion = Change(context.fence, "delete_cancelled_call", {"step": record.step, "name": GIVEN_UP})
-        await await_uncancellable(context.commit_from_loop(deletion), self.note)
+        await await_uncancellable(context.journal.commit_from_loop(deletion), self.note)
         del context.history[record.step]

@@ -20,7 +20,7 @@ from django_durable.database import tenants
 from django_durable.runs.checkpoints import StepNumber
 from django_durable.runs.writes import ChildrenRejected
 from django_durable.workflows.faults import is_deploy_error
-from django_durable.workflows.replay.branches import cancelled_when
+from django_durable.workflows.replay.branches import cancelled_by
 from django_durable.workflows.replay.records import (
     AwaitAttempt,
     Commit,
@@ -45,6 +45,7 @@ from django_durable.workflows.runtime.context import (
     required,
 )
 from django_durable.workflows.runtime.guards import expect_await, warn_if_thread_of_body
+from django_durable.workflows.runtime.hooks import observers
 from django_durable.workflows.runtime.threads import (
     await_uncancellable,
     in_thread_to_completion,
@@ -63,11 +64,6 @@ LOST = (
 )
 
 wants_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
-
-# Eager mode, which only tests use, adds a hook that receives the name and value of each call outside a run.
-after_calls: list[Callable[[str, Any], None]] = []
-is_eager: ContextVar[bool] = ContextVar("durable_is_eager", default=False)  # set while it executes runs
-is_draining: ContextVar[bool] = ContextVar("durable_is_draining", default=False)  # set by a test's drain()
 
 
 @dataclass(slots=True)
@@ -96,7 +92,7 @@ def _perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool, ins
     context = current_workflow()
     if context is None:
         warn_if_thread_of_body()
-        if after_calls:
+        if observers:
             begin = partial(_begin_with_hooks, call, begin)
     is_awaited = is_async or wants_coroutine.get()
     if context is not None and context.is_async:
@@ -123,13 +119,13 @@ def _begin_with_hooks(call: str, begin: Callable[[], DurableCall]) -> Operation:
 
 
 def call_hooks(call: str, value: R) -> R:
-    """Pass the name and return value of a call such as enqueue() to the `after_calls` hooks. Return `value`.
+    """Pass the name and return value of a call such as enqueue() to the test tools. Return `value`.
 
-    Tests in eager mode use these hooks to execute new runs at once. Calls inside a run skip the hooks.
+    Eager mode uses this to execute new runs at once. Calls inside a run aren't reported.
     """
     if enclosing_workflow() is None:
-        for hook in after_calls:
-            hook(call, value)
+        for observer in observers:
+            observer.after_call(call, value)
     return value
 
 
@@ -138,7 +134,7 @@ def _begin_async(
 ) -> Coroutine[Any, Any, Any]:
     numbers: list[StepNumber] = []
     context.numbering.noted = numbers
-    context.noted_wait = None
+    context.numbering.noted_wait = None
     try:
         begun = begin()
     except EndOfHistory as end:
@@ -149,15 +145,17 @@ def _begin_async(
     finally:
         context.numbering.noted = None
     index = context.deliveries.take_index(numbers) if context.history else UNRECORDED
-    return _adrive(context, begun, AsyncCall(call, numbers, index, context.noted_wait) if numbers else None)
+    return _adrive(
+        context, begun, AsyncCall(call, numbers, index, context.numbering.noted_wait) if numbers else None
+    )
 
 
 def is_plain_call() -> bool:
     """Return whether a function such as `enqueue()` can skip `perform()` and do its work directly.
 
-    It can if the caller is sync code outside any run, and no `after_calls` test hooks are installed.
+    It can if the caller is sync code outside any run, and no test tool is observing calls.
     """
-    return enclosing_workflow() is None and not (wants_coroutine.get() or after_calls or is_on_loop())
+    return enclosing_workflow() is None and not (wants_coroutine.get() or observers or is_on_loop())
 
 
 def is_on_loop() -> bool:
@@ -216,9 +214,9 @@ def _wait(context: WorkflowContext | None, request: Any) -> Any:
             return attempt()
         case AwaitAttempt(begin):
             body = tenants.bind_awaitable(begin())
-            if context is None or context.await_on_loop is None:
+            if context is None or context.host.await_on_loop is None:
                 return await_from_sync(body)
-            return context.await_on_loop(context, body)
+            return context.host.await_on_loop(body, context.stop)
 
 
 def await_from_sync(awaitable: Awaitable[R]) -> R:
@@ -281,10 +279,10 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
 async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:
     cancellation = CallCancellation(context, call)
     try:
-        if not context.may_race:
+        if not context.branches.may_race:
             result = await adrive(context, begun, cancellation)
-            if cancellation.error is None and not context.may_race:
-                context.last_result = call.number
+            if cancellation.error is None and not context.branches.may_race:
+                context.branches.last_result = call.number
                 return result
             cancellation.keep_result()
             await context.deliveries.wait_for_turn(call.number, UNRECORDED, cancellation.note_in_line)
@@ -326,7 +324,7 @@ async def _end_interrupted_step(
 ) -> Any:
     """Return the result of an atomic step whose `on_commit()` callbacks were cut off, as a new result."""
     cancellation.keep_result()
-    with context.executing(call.numbers):
+    with context.deliveries.executing(call.numbers):
         result = await await_uncancellable(adrive(context, begun), cancellation.note)
         await context.deliveries.wait_for_turn(call.number, UNRECORDED, cancellation.note_in_line)
     return result
@@ -344,7 +342,7 @@ async def _execute(
             await deliveries.wake_order.hold(call.numbers, call.awaited)
     if context.history and call.number not in context.history:
         await context.fit.catch_up(call.number)
-    with context.executing(call.numbers):
+    with context.deliveries.executing(call.numbers):
         result = await adrive(context, begun, cancellation)
         cancellation.keep_result()
         await deliveries.wait_for_turn(call.number, UNRECORDED, cancellation.note_in_line)
@@ -397,7 +395,7 @@ async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowCont
     with ExitStack() as stack:
         if context is not None:
             stack.enter_context(context.sync_body_tasks.calling())
-            stack.enter_context(cancelled_when(lambda: context.broken_by))
+            stack.enter_context(cancelled_by(context.stop))
         begun = await sync_to_async(begin, thread_sensitive=True)()
         try:
             result = await adrive(None, begun)
@@ -415,7 +413,7 @@ async def _await(context: WorkflowContext | None, request: Any, cancellation: Ca
     if isinstance(request, Commit):
         await wait_for_commit(request.receipt, cancellation.note)
         if context is not None:
-            context.await_commit(request.receipt)  # This raises if the write was rejected.
+            context.journal.await_commit(request.receipt)  # This raises if the write was rejected.
     elif isinstance(request, Pause):
         if request.seconds:  # Skip sleep(0), which would let later branches reach the thread first.
             await asyncio.sleep(request.seconds)
@@ -431,7 +429,7 @@ async def _await(context: WorkflowContext | None, request: Any, cancellation: Ca
 
 def record_loss(error: BaseException, context: WorkflowContext | None) -> None:
     """If `error` must stop the workflow function, remember it so that later durable calls raise it too."""
-    if context is None or context.broken_by is not None:
+    if context is None or context.stop.reason is not None:
         return
     if isinstance(error, LOST) or is_deploy_error(error, context.run):
-        context.broken_by = error
+        context.stop.set(error)

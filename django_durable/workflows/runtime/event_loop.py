@@ -65,7 +65,7 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
     ) -> asyncio.Handle:
         run = function_here.get() or (None if context is None else context.get(function_here))
         if run is not None:
-            if run.may_race:
+            if run.branches.may_race:
                 run.deliveries.callbacks += 1
             # asyncio.timeout() skips its timer if the deadline has passed, which a replay may see otherwise.
             if isinstance(getattr(callback, "__self__", None), asyncio.Timeout):
@@ -77,7 +77,7 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
     ) -> asyncio.TimerHandle:
         run = function_here.get() if context is None else context.get(function_here)
         scope = scope_here.get()
-        if run is None or scope is None or run.is_ending:
+        if run is None or scope is None or run.stop.is_ending:
             return super().call_at(when, callback, *args, context=context)
         function, caller = compat.find_asyncio_caller(inspect.currentframe())
         # A library that calls this method itself, as anyio does, compares the deadline with the clock again.

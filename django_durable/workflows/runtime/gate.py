@@ -12,7 +12,7 @@ from collections.abc import Callable
 from datetime import UTC, datetime
 
 from django_durable.core.run import END_OF_PAUSE, Wait
-from django_durable.exceptions import DeadlinePassed, Suspended
+from django_durable.exceptions import Suspended
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.replay.records import Operation
 from django_durable.workflows.runtime.context import WorkflowContext
@@ -21,10 +21,8 @@ from django_durable.workflows.runtime.context import WorkflowContext
 def pass_gate(context: WorkflowContext, is_queue_paused: Callable[[], bool] = lambda: False) -> Operation:
     """Wait until the run may begin another step. Raise an exception if its execution must end instead."""
     while True:
-        if context.broken_by is not None:
-            raise context.broken_by
-        if context.is_due:
-            raise DeadlinePassed(context.run.id)
+        context.stop.note_deadline()
+        context.stop.check()
         awaited = context.get_gate_wait() or (END_OF_PAUSE if is_queue_paused() else None)
         if awaited is None:
             return
@@ -32,7 +30,7 @@ def pass_gate(context: WorkflowContext, is_queue_paused: Callable[[], bool] = la
 
 
 def build_wait(context: WorkflowContext, awaited: str) -> Wait:
-    return Wait(until=datetime.fromtimestamp(context.estimate_time(), UTC), purpose=awaited)
+    return Wait(until=datetime.fromtimestamp(context.journal.estimate_time(), UTC), purpose=awaited)
 
 
 async def wait_in_sync_body(context: WorkflowContext, wait: Wait) -> None:

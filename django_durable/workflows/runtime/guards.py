@@ -36,12 +36,12 @@ from django_durable.workflows.instances.tracking import note_statement
 from django_durable.workflows.replay.branches import list_awaits
 from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.runtime.context import (
-    AwaitableCall,
     WorkflowContext,
     current_workflow,
     enclosing_workflow,
     function_here,
 )
+from django_durable.workflows.state.activity import AwaitableCall
 
 C = TypeVar("C", bound=Coroutine[Any, Any, Any])
 
@@ -150,7 +150,7 @@ def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None
 
 def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
     if (context := current_workflow()) is not None:
-        context.await_children()  # The query may look for a run that the body has just started.
+        context.journal.await_children()  # The query may look for a run that the body has just started.
         if isinstance(sql, str) and (query := QUERY.match(sql)):
             _warn_about_query(context, is_write=bool(query["write"]))
     elif isinstance(sql, str):
@@ -192,7 +192,7 @@ def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
 def _has_steps(context: WorkflowContext, *, is_write: bool) -> bool:
     """Return whether a Django task uses durable calls, which make its queries outside steps unsafe."""
     if is_write:
-        return context.calls > 0
+        return context.journal.calls > 0
     return any(row.name not in ENQUEUES for row in context.history.values())
 
 
@@ -243,7 +243,7 @@ def warn_about_input() -> None:
 def _get_replayed_function() -> WorkflowContext | None:
     """Return the run if the caller is its async function, unless that is a Django task without steps."""
     context = function_here.get()
-    return None if context is None or context.is_ending or context.is_plain_task else context
+    return None if context is None or context.stop.is_ending or context.journal.is_plain_task else context
 
 
 def is_own_code(frame: FrameType) -> bool:
@@ -254,7 +254,7 @@ def is_own_code(frame: FrameType) -> bool:
 
 def expect_await(context: WorkflowContext, title: str, coroutine: C) -> C:
     """Track the coroutine of a durable call, in order to warn if it is never awaited."""
-    calls = context.unawaited
+    calls = context.activity.unawaited
     while calls and not _is_unawaited(calls[-1]):
         calls.pop()
     frame = inspect.currentframe()
@@ -285,9 +285,10 @@ def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> 
     others.
     """
     calls = [
-        (ref(call.coroutine), call.title, call.place) for call in filter(_is_unawaited, context.unawaited)
+        (ref(call.coroutine), call.title, call.place)
+        for call in filter(_is_unawaited, context.activity.unawaited)
     ]
-    context.unawaited.clear()
+    context.activity.unawaited.clear()
     for coroutine, title, place in calls:
         if has_ended or coroutine() is None:
             _warn_about_line(context, "never_awaited", NEVER_AWAITED, _describe_place(place), title)
@@ -305,7 +306,7 @@ def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> N
 
 def has_long_history(context: WorkflowContext) -> bool:
     """Return whether the run's history is long enough to recommend continue_as_new()."""
-    length = len(context.history) + len(context.timer_records)
+    length = len(context.history) + len(context.journal.timer_records)
     if length <= LONG_HISTORY:
         return False
     awaited = context.awaited
@@ -314,7 +315,9 @@ def has_long_history(context: WorkflowContext) -> bool:
 
 
 def warn_about_long_replay(context: WorkflowContext) -> None:
-    warn_once(context.run, "long_replay", LONG_REPLAY, len(context.history) + len(context.timer_records))
+    warn_once(
+        context.run, "long_replay", LONG_REPLAY, len(context.history) + len(context.journal.timer_records)
+    )
 
 
 def _warn_about_line(context: WorkflowContext, event: str, message: str, line: str, *args: object) -> None:

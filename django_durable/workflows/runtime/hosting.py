@@ -76,20 +76,18 @@ def guard_connection_wait() -> Iterator[Callable[[], None]]:
     if (context := enclosing_workflow()) is None:
         yield lambda: None
         return
-    with context.waiting_for(Obstacle.CONNECTION):
+    with context.activity.waiting_for(Obstacle.CONNECTION):
         yield partial(_check_connection_wait, context)
 
 
 def _check_connection_wait(context: WorkflowContext) -> None:
-    if context.broken_by is None and context.is_due:
-        context.broken_by = DeadlinePassed(context.run.id)
-    if isinstance(context.broken_by, Superseded | DeadlinePassed):
-        raise context.broken_by
+    context.stop.note_deadline()
+    context.stop.check(Superseded, DeadlinePassed)
     if (step := step_here.get()) is None or step.number is None:
         return
     context.check_result_wanted(step.number)
     if step.due is not None and time.monotonic() >= step.due:
-        _, began = context.running_steps.get(step.number, (step.name, step.due))
+        _, began = context.activity.running_steps.get(step.number, (step.name, step.due))
         raise StepTimeout(step.name, round(step.due - began, 2))
 
 

@@ -83,7 +83,7 @@ class tasks_as_branches:
 
     def _check_end(self) -> None:
         context = self._context
-        if context.broken_by is None or not context.numbering.has_tasks or self._timer is not None:
+        if context.stop.reason is None or not context.numbering.has_tasks or self._timer is not None:
             return
         if threading.get_ident() == self._thread:
             self._cancel_soon(self._list_awaited(), time.monotonic() + MARGIN)
@@ -137,13 +137,15 @@ class CountingTaskFactory:
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or run is None:
             return self._create_task(loop, work, str(id(work)), options)
-        run.may_race = True
+        run.branches.may_race = True
         # Identify the task now, because tasks may reach their first calls in any order.
         own = scope.numbering.start_task(scope, compat.get_coroutine_name(work))
-        may_write = run.is_async and not (run.is_dry_run or run.is_ending)
+        may_write = run.is_async and not (run.is_dry_run or run.stop.is_ending)
         if may_write and run.numbering.check_becomes_taskless(scope):
             headers = {"headers": json.dumps({TASKLESS_HEADER: True})}
-            run.start_background(run.commit_from_loop(Change(run.fence, "update_added_headers", headers)))
+            run.branches.start_background(
+                run.journal.commit_from_loop(Change(run.fence, "update_added_headers", headers))
+            )
         frames = [work.cr_frame] if inspect.iscoroutine(work) and work.cr_frame else []
         if not guards.find_project_line(frames):
             own.line = guards.find_project_line(compat.walk_stack(inspect.currentframe()))
@@ -222,11 +224,11 @@ def suspend_soon(context: WorkflowContext) -> None:
 def _suspend_if_waiting(context: WorkflowContext) -> None:
     branches = context.branches
     is_waiting = branches.waits and len(branches.waits) == branches.running
-    if not is_waiting or branches.left_for is not None or context.is_over:
+    if not is_waiting or branches.left_for is not None or context.stop.has_returned:
         return
     context.deliveries.wake_order.leave_all()
     # A task that is waiting for a thread may yet make more durable calls. The next poll decides again.
-    if context.thread_calls or branches.find_busy(THREAD_WAITS) or _has_timer_soon(context):
+    if context.activity.thread_calls or branches.find_busy(THREAD_WAITS) or _has_timer_soon(context):
         return
     if context.history:
         context.fit.check_branches()
@@ -238,11 +240,11 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
         waits = [*waits, gate.build_wait(context, awaited)] if timers.pending else waits
     else:
         timers.note_suspension()
-    if context.is_on_other_loop:
+    if context.branches.is_on_other_loop:
         found = compat.list_timer_contexts(asyncio.get_running_loop())
         branches.has_other_timers = found is None or any(each.get(function_here) is context for each in found)
     branches.left_for = Wait.joined(waits)
-    context.broken_by = context.broken_by or Suspended(branches.left_for)
+    context.stop.set(Suspended(branches.left_for))
     # Otherwise asyncio.wait(), for example, would return as soon as the calls raise Suspended.
     for task in branches.list_bystanders(timers.get_tasks()):
         branches.cancel_task(task)

@@ -43,8 +43,8 @@ logger = logging.getLogger("django_durable.bodies")
 def track_call(call: Future[R]) -> Future[R]:
     """Keep the current run from ending or being suspended until the future `call` is done."""
     if (context := enclosing_workflow()) is not None:
-        context.thread_calls.add(call)
-        call.add_done_callback(context.thread_calls.discard)
+        context.activity.thread_calls.add(call)
+        call.add_done_callback(context.activity.thread_calls.discard)
     return call
 
 
@@ -71,7 +71,7 @@ async def wait_for_threads(context: WorkflowContext) -> None:
     extra = {"event": "abandoned_thread", "workflow_id": run.id, "workflow": run.name}
     warn = partial(logger.warning, STILL_ON_THREAD, run.name, run.id, extra=extra)
     report = asyncio.get_running_loop().call_later(REPORT_AFTER, warn)
-    for call in context.thread_calls.copy():
+    for call in context.activity.thread_calls.copy():
         await _wait_for_future(call)
     report.cancel()
 

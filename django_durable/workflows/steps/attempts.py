@@ -22,9 +22,10 @@ from django_durable.workflows.instances.lending import Lender
 from django_durable.workflows.processes.isolated import acall_isolated, call_isolated
 from django_durable.workflows.replay.records import AwaitAttempt, Operation, Pause, Raised
 from django_durable.workflows.runtime import hosting
-from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, running_step
+from django_durable.workflows.runtime.context import StepContext, enclosing_workflow
 from django_durable.workflows.runtime.driver import perform
 from django_durable.workflows.runtime.guards import warn_if_thread_of_body
+from django_durable.workflows.runtime.hooks import running_step
 
 KEPT_ERRORS = 10  # how many of a step's latest errors are kept
 
@@ -113,7 +114,7 @@ class StepCall:
         try:
             yield from self.wait_for_limit(*self.step.get_key_and_cost(*self.arguments))
         except Exception as error:
-            if (context := enclosing_workflow()) is not None and error is context.broken_by:
+            if (context := enclosing_workflow()) is not None and error is context.stop.reason:
                 raise
             return error
         if not self.failures:

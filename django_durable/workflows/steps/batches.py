@@ -126,7 +126,7 @@ class BatchLoop:
         self.cursor_number = cursor_number
         self.number = number
         self._saw_pause = False
-        self._leaves_slot_at = context.began + MAX_TIME_IN_SLOT
+        self._leaves_slot_at = context.activity.began + MAX_TIME_IN_SLOT
         self.began = time.monotonic()  # when the work since the last pause began
 
     def run(self, size: int, pause: float, pause_while: Callable[[], object] | None) -> Operation:
@@ -138,7 +138,7 @@ class BatchLoop:
         else:
             add_headers(context, BATCH_HEADERS)
             cursor = yield from self._query(self.rows.start)
-            self.save(cursor, context.commit)
+            self.save(cursor, context.journal.commit)
         while not cursor.is_done:
             while pause_while is not None:
                 must_pause = yield from self._query(partial(self._ask, pause_while))
@@ -151,7 +151,7 @@ class BatchLoop:
             keys = found[:size]
             cursor = cursor.advance(keys, is_done=len(found) <= size)
             if not keys:
-                self.save(cursor, context.commit)
+                self.save(cursor, context.journal.commit)
             else:
                 result = yield from BatchCall(self, keys, cursor).execute()
                 if isinstance(result, Raised):
@@ -217,7 +217,7 @@ class BatchLoop:
             yield Pause(0)  # Async runs share their threads.
         if time.monotonic() >= self._leaves_slot_at:
             # Without a worker, nothing would continue the run after a break.
-            until = database_time(context) + (BREAK if context.in_worker else 0)
+            until = database_time(context) + (BREAK if context.host.in_worker else 0)
             yield Wait(until=from_microseconds(int(until * 1_000_000)))
             self._leaves_slot_at = time.monotonic() + MAX_TIME_IN_SLOT
 
@@ -276,7 +276,7 @@ class BatchCall(RecordedStepCall):
         self.context.check_result_wanted(self.number)
         # Without `synchronous_commit`, a crash of PostgreSQL may lose the step's commits. It would break this
         # connection too, so this write would fail and the batch be repeated.
-        with self.context.joining() as write, transaction(self.context.using):
+        with self.context.journal.joining() as write, transaction(self.context.using):
             self.write_result(write, None)
 
     def write_result(self, write: Callable[[Write], Any], value: Any) -> str:

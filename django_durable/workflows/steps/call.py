@@ -59,13 +59,12 @@ from django_durable.workflows.runtime.cancellations import Cancellation
 from django_durable.workflows.runtime.context import (
     StepContext,
     WorkflowContext,
-    interruptions,
-    running_step,
     step_here,
 )
 from django_durable.workflows.runtime.driver import adrive, perform, record_loss
 from django_durable.workflows.runtime.gate import pass_gate
 from django_durable.workflows.runtime.guards import warn_about_arguments
+from django_durable.workflows.runtime.hooks import observers, running_step
 from django_durable.workflows.runtime.tasks import suspend_or_linger
 from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, StepCall, ValueOrError
@@ -118,7 +117,7 @@ def _end_after_crash(context: WorkflowContext, recorded: StoredCheckpoint) -> An
 
 def _record_end(context: WorkflowContext, number: int, fingerprints: str | None) -> None:
     params = {"step": number, "fingerprints": fingerprints}
-    context.commit(Change(context.fence, "update_step_ended", params, recorded_step=number))
+    context.journal.commit(Change(context.fence, "update_step_ended", params, recorded_step=number))
 
 
 class RecordedStepCall(StepCall):
@@ -174,13 +173,13 @@ class RecordedStepCall(StepCall):
         value, error = await self.attempt_async()
         # Only a worker's writer takes a checkpoint without blocking.
         if not (
-            error is None and context.in_worker and serializer.is_plain(value, context.run.serialization)
+            error is None and context.host.in_worker and serializer.is_plain(value, context.run.serialization)
         ):
             return await adrive(context, self.execute((value, error)), cancellation)
         result = self.finish(value, None)
         if self.receipt is not None:
             await wait_for_commit(self.receipt, cancellation.note)
-            context.await_commit(self.receipt)
+            context.journal.await_commit(self.receipt)
         return result
 
     def prepare_attempt(self) -> Operation:
@@ -203,13 +202,13 @@ class RecordedStepCall(StepCall):
         undo.
         """
         if self._undo is not None and not self.step.atomic:
-            self.context.commit(self._undo)
+            self.context.journal.commit(self._undo)
             self._undo = None
 
     @property
     def is_thread_busy(self) -> bool:
         # Outside a worker, only that thread sees the rows in a test's transaction.
-        return self.context.in_worker and bool(self.context.thread_calls)
+        return self.context.host.in_worker and bool(self.context.activity.thread_calls)
 
     def get_position(self) -> tuple[str, int]:
         return self.context.run.id, int(self.number)
@@ -235,7 +234,7 @@ class RecordedStepCall(StepCall):
         if isinstance(error, exceptions.Snooze):
             yield from self._snooze(error)
             return True
-        verdict = blame(error, context.run, context.using, context.stopping, is_atomic=self.step.atomic)
+        verdict = blame(error, context.run, context.using, context.host.stopping, is_atomic=self.step.atomic)
         if verdict.fault is Fault.DEPLOY:
             record_loss(verdict.cause, context)
             raise verdict.cause
@@ -256,7 +255,7 @@ class RecordedStepCall(StepCall):
         value = None
         output = None  # This is set once only the commit remains.
         try:
-            with context.joining() as write, step_transaction(step, context.using):
+            with context.journal.joining() as write, step_transaction(step, context.using):
                 with running_step(step):
                     value = function()
                 context.check_result_wanted(self.number)
@@ -290,7 +289,7 @@ class RecordedStepCall(StepCall):
 
     def has_committed(self, output: str) -> bool:
         # The lookup locks the run's row first, and so waits for a commit that is still in progress.
-        rows = self.context.commit(self.build_lookup())
+        rows = self.context.journal.commit(self.build_lookup())
         return any(stored == output for _, _, stored, *_ in rows)
 
     def back_off(self, seconds: float) -> Operation:
@@ -346,7 +345,9 @@ class RecordedStepCall(StepCall):
             "attempts": self.failures,
             "output": json.dumps(state),
         }
-        self.context.commit(Change(self.context.fence, "insert_failed_attempts", params, Evidence.CHECKPOINT))
+        self.context.journal.commit(
+            Change(self.context.fence, "insert_failed_attempts", params, Evidence.CHECKPOINT)
+        )
         self.has_recorded_attempts = True
 
     def _resume(self, state: dict[str, Any]) -> Operation:
@@ -385,7 +386,7 @@ class RecordedStepCall(StepCall):
 
     def submit_checkpoint(self, checkpoint: Checkpoint) -> None:
         """Submit the step's checkpoint to be written to the database, without waiting for the commit."""
-        receipt = self.context.record(checkpoint, waits=False)
+        receipt = self.context.journal.record(checkpoint, waits=False)
         self.receipt = receipt if self.context.is_async else None
 
     def encode(self, value: Any) -> str:
@@ -419,8 +420,8 @@ def step_transaction(step: StepContext, using: str) -> Iterator[None]:
     try:
         with atomic(using):
             yield
-        for interrupt in interruptions:
-            interrupt(step, "committed")
+        for observer in observers:
+            observer.at_step(step, "committed")
     finally:
         step_here.reset(token)
 
@@ -442,7 +443,7 @@ class AtomicStepCall(RecordedStepCall):
 
     def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
         context = self.context
-        if context.commit_order is None:
+        if context.journal.commit_order is None:
             return super().write_result(write, value)
         # Callbacks may be slow, so the results of concurrent calls must not have to wait for them.
         self._ends_after_hooks = bool(compat.get_commit_hooks(connections[context.using]))
@@ -451,7 +452,7 @@ class AtomicStepCall(RecordedStepCall):
             headers = {"headers": json.dumps(ASYNCIO_HEADERS)}
             write(Change(context.fence, "update_added_headers", headers, Evidence.NONE))
         else:
-            context.commit_order.add_joined(context.run.id, self.number, context.using)
+            context.journal.commit_order.add_joined(context.run.id, self.number, context.using)
         return output
 
     def build_checkpoint(

@@ -9,11 +9,10 @@ from __future__ import annotations
 import asyncio
 import math
 import time
-from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import partial
 from uuid import uuid4
-from weakref import WeakKeyDictionary, WeakValueDictionary
+from weakref import WeakValueDictionary
 
 from django.db import connections, transaction
 
@@ -25,7 +24,7 @@ from django_durable.database import routing
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import aware
 from django_durable.exceptions import DeadlinePassed, InsideTransaction, Superseded
-from django_durable.models.limit import KeyLimit, RateWaiter
+from django_durable.models.limit import RateWaiter
 from django_durable.runs.ownership import still_owned
 from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.calls.sleep import database_time
@@ -33,33 +32,18 @@ from django_durable.workflows.replay.records import Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, untimed, workflow_id
 from django_durable.workflows.runtime.driver import adrive
 from django_durable.workflows.runtime.gate import pass_gate
+from django_durable.workflows.state.caches import WaitingCalls
 
 LIMIT_HEADERS = {FORMAT_HEADER: 3}  # An older worker would make the attempt without waiting.
 RECHECK = 1.0  # seconds after which a call that isn't suspended notices a changed limit or a cancellation
 
 
-@dataclass(slots=True)
-class WaitingCalls:
-    """Caches the times at which one rate limit will let the waiting steps of one run start.
-
-    This lets concurrent steps share a query.
-    """
-
-    dues: dict[str, float] = field(default_factory=dict)
-    expires: float = -math.inf
-    limits: set[KeyLimit] = field(default_factory=set)  # those that the times were computed from
-
-    def get_due(self, call: str) -> float:
-        return self.dues.get(call, 0.0) if time.monotonic() < self.expires else 0.0
-
-
-_waiting: WeakKeyDictionary[WorkflowContext, dict[str, WaitingCalls]] = WeakKeyDictionary()
 _fronts: WeakValueDictionary[tuple[asyncio.AbstractEventLoop, str], asyncio.Lock] = WeakValueDictionary()
 
 
 def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
     """Wait until a rate limit allows a workflow's step to start. A long wait suspends the run."""
-    known = _waiting.setdefault(context, {}).setdefault(request.key, WaitingCalls())
+    known = context.limit_waits.setdefault(request.key, WaitingCalls())
     using = context.using
     has_format = FORMAT_HEADER in context.run.headers
     # Limit the total time spent sleeping, because a run that is ahead in line may need this worker slot.
@@ -92,7 +76,7 @@ def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
 
 def get_waiting_calls(context: WorkflowContext) -> dict[str, WaitingCalls]:
     """Return the run's step calls that are waiting for a rate limit, grouped by their `limit_key`."""
-    return {key: known for key, known in _waiting.get(context, {}).copy().items() if known.dues}
+    return {key: known for key, known in context.limit_waits.copy().items() if known.dues}
 
 
 def recheck_limits(context: WorkflowContext) -> None:
@@ -154,7 +138,7 @@ def check_run(context: WorkflowContext) -> None:
 
     Waits and retries can continue for hours without making a write that would detect this.
     """
-    if context.is_due:
+    if context.stop.is_due:
         raise DeadlinePassed(context.run.id)
     if not retry_on_outage(lambda: still_owned({context.fence}, context.using), context.using):
         raise Superseded(context.fence)

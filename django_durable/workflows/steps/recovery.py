@@ -33,9 +33,9 @@ def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCode
 def _wait_out_outage(
     context: WorkflowContext, error: BaseException, retries: UserCodeRetryState
 ) -> Operation:
-    if context.is_worker_stopping:
+    if context.host.stopping.is_set():
         stopping = WorkerStopping()
-        context.broken_by = context.broken_by or stopping
+        context.stop.set(stopping)
         raise stopping
     delay = retries.after_outage(error)
     if delay is None:  # The code keeps causing the outage itself.

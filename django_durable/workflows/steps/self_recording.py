@@ -6,7 +6,6 @@ tasks that follow it, before Celery calls the task's hooks.
 
 from __future__ import annotations
 
-import json
 import time
 from collections.abc import Callable, Mapping
 from typing import Any, Protocol
@@ -25,7 +24,8 @@ from django_durable.payloads import serializer
 from django_durable.payloads.serializer import encode_error
 from django_durable.registry import StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
-from django_durable.runs.writes import Change, CommittedBefore, Deferral
+from django_durable.runs.writes import CommittedBefore, Deferral
+from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.calls.sleep import to_seconds
 from django_durable.workflows.current_run import get_run_context
 from django_durable.workflows.processes.process import pausing_timeouts
@@ -60,9 +60,8 @@ def mark_as_begun() -> None:
     Raise Superseded if this worker no longer owns the run.
     """
     context = get_run_context()
-    headers = json.dumps({BEGUN_HEADER: _identify_step(), FORMAT_HEADER: BEGUN_FORMAT})
     with pausing_timeouts():
-        call_package_code(context.commit, Change(context.fence, "update_added_headers", {"headers": headers}))
+        call_package_code(add_headers, context, {BEGUN_HEADER: _identify_step(), FORMAT_HEADER: BEGUN_FORMAT})
 
 
 def has_begun() -> bool:
@@ -157,7 +156,7 @@ class _SelfRecordingCall(RecordedStepCall):
 
     def recover(self, error: BaseException) -> Operation:
         remember_outage(error, self.context.using)  # The lookup may replace the connection.
-        rows = self.context.commit(self.build_lookup())
+        rows = self.context.journal.commit(self.build_lookup())
         if rows:
             self._stored = StoredCheckpoint(*rows[0])
             return False
@@ -187,7 +186,9 @@ class _SelfRecordingCall(RecordedStepCall):
         return replayed(stored) if stored.error is None else raised(error, stored.error, self.number)
 
     def submit_checkpoint(self, checkpoint: Checkpoint) -> None:
-        self.context.record(checkpoint, is_last=checkpoint.error is None and not self.has_recorded_attempts)
+        self.context.journal.record(
+            checkpoint, is_last=checkpoint.error is None and not self.has_recorded_attempts
+        )
 
     def _return(self, value: Mapping[str, Any]) -> Any:
         if RETRIED_ERROR in value:
@@ -214,7 +215,7 @@ def retry_later(step: str, due: float, error: str) -> None:
     elif not (run.crashes and seconds) or context.is_dry_run or context.numbering.next in context.history:
         return  # This is the retry itself, which an operator may have started early.
     is_short = seconds <= settings().suspend_after
-    if is_short and not context.in_worker:  # drain() waits for a short sleep.
+    if is_short and not context.host.in_worker:  # drain() waits for a short sleep.
         time.sleep(seconds)
         seconds = 0.0
     raise Deferral(Deferred(seconds, failures=1, forgiven=run.claims, error=error, is_short_sleep=is_short))

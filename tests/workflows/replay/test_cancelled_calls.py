@@ -27,7 +27,7 @@ def _nothing_was_called() -> None:
 
 def until_given_up() -> None:
     """The first call lasts until the body has given it up."""
-    while len(calls) == 1 and not enclosing_workflow().given_up:
+    while len(calls) == 1 and not enclosing_workflow().branches.given_up:
         Event().wait(0.001)
 
 

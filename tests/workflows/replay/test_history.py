@@ -1,4 +1,4 @@
-"""A worker reads a long history once, and an async workflow replays it without switching threads."""
+"""A worker reads the current history at each wake, and an async workflow replays it on its loop."""
 
 from __future__ import annotations
 
@@ -17,16 +17,15 @@ from django_durable import (
     workflow,
     workflow_id,
 )
-from django_durable.database import statements
 from django_durable.models import StepOutput
 from django_durable.runs.writer import Writer
-from django_durable.workflows.replay import history
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.runtime import driver
+from django_durable.workflows.state.host import Host
 from tests.support.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db
-STEPS, UNSETTLED = 20, 3
+STEPS = 20
 price = [1]
 
 
@@ -44,36 +43,20 @@ def total():
 
 
 @pytest.fixture
-def wake(drain, monkeypatch):
-    """Send a message, let the same worker execute the run, and return how many checkpoints it read."""
-    monkeypatch.setattr(history, "UNSETTLED", UNSETTLED)
+def wake():
+    """Send a message, and let the same worker execute the run each time."""
     price[0] = 1
-    runner, fetch, read = Runner(Writer("default"), "default"), statements.fetch, []
-
-    def counting(name, params, using):
-        rows = fetch(name, params, using)
-        read.extend(rows if name == "select_steps" else ())
-        return rows
+    runner = Runner(Host(Writer("default")))
 
     def wake(run, message="more"):
         send(run, message)
-        read.clear()
         (claimed,) = claim_ready()
         runner.run(claimed)
-        return len(read)
 
-    monkeypatch.setattr(statements, "fetch", counting)
     return wake
 
 
-def test_a_worker_that_has_cached_a_history_reads_only_the_newest_steps_when_the_run_wakes(drain, wake):
-    run, _other = total.enqueue(), total.enqueue()
-    drain()
-    assert [wake(run), wake(run), wake(run, "end")] == [STEPS, UNSETTLED + 2, UNSETTLED + 2]
-    assert run.result() == STEPS + 2
-
-
-def test_a_worker_with_a_cached_history_reads_the_steps_that_another_worker_added(drain, wake):
+def test_a_worker_replays_the_steps_that_another_worker_added(drain, wake):
     run = total.enqueue()
     drain()
     wake(run)
@@ -81,11 +64,11 @@ def test_a_worker_with_a_cached_history_reads_the_steps_that_another_worker_adde
     send(run, "more")
     drain()
     price[0] = 0
-    assert wake(run, "end") == UNSETTLED + 4
+    wake(run, "end")
     assert run.result() == STEPS + 101
 
 
-def test_a_worker_rereads_a_cached_history_after_another_worker_rewrote_it(drain, wake):
+def test_a_worker_replays_a_history_that_another_worker_rewrote(drain, wake):
     run = total.enqueue()
     drain()
     wake(run)
@@ -97,23 +80,13 @@ def test_a_worker_rereads_a_cached_history_after_another_worker_rewrote_it(drain
     assert run.result() == 1 + STEPS * 100
 
 
-def test_a_worker_rereads_a_cached_step_result_after_it_was_edited_in_the_database(drain, wake):
+def test_a_worker_replays_a_step_result_that_was_edited_in_the_database(drain, wake):
     run = total.enqueue()
     drain()
     wake(run)
     StepOutput.objects.filter(step=1).update(output="1000")
     wake(run, "end")
     assert run.result() == 1000 + STEPS
-
-
-@pytest.mark.parametrize(
-    ("bound", "value"), [("CACHED_RUNS", 1), ("CACHE_SIZE", 30 * history.CHECKPOINT_SIZE)]
-)
-def test_a_full_history_cache_evicts_the_least_recently_woken_run(drain, wake, monkeypatch, bound, value):
-    monkeypatch.setattr(history, bound, value)
-    first, second = total.enqueue(), total.enqueue()
-    drain()
-    assert [wake(run) for run in (first, second, second, first)] == [STEPS, STEPS, UNSETTLED + 2, STEPS + 2]
 
 
 @workflow(name="histories.child")

@@ -1,9 +1,15 @@
-"""Tracks the child runs of a workflow function, and caches the results of the runs that it waits for."""
+"""What the durable calls of one execution remember between calls, mostly in order to save queries."""
 
 from __future__ import annotations
 
+import math
+import time
 from collections.abc import Collection, Container, Mapping
-from typing import Any
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from django_durable.models.limit import KeyLimit
 
 
 class AwaitedRuns:
@@ -24,6 +30,9 @@ class AwaitedRuns:
         self.recorded: set[int] = set()  # the steps of the results that branches have recorded
         self.replayed_starts = 0  # how many runs the replayed enqueues had started
         self.has_new_starts = False  # whether this execution has enqueued further runs
+        # Whether the run has used on_duplicate="follow" or "replace". If it passed its own deduplication id,
+        # the new run can't start until this one has ended.
+        self.may_have_successor = False
         self._positions: dict[str, int] = {}
         self._last_call = 0
 
@@ -69,3 +78,53 @@ class AwaitedRuns:
         if not candidates <= self.ended.keys():
             return None
         return next((run_id for run_id in self.ended if run_id in candidates), None)
+
+
+@dataclass(slots=True)
+class Mailbox:
+    """Caches which topics have unread messages for a run, and notes when the run last sent a message.
+
+    `recv()` uses this to skip queries, and to wait briefly for a reply instead of suspending the run.
+    """
+
+    topics: frozenset[str] | None = None  # the topics that had messages at the last read; None if unknown
+    expires_at: float = 0.0  # the monotonic time at which `topics` must be read again
+    sent_at_call: int | None = None  # how many step numbers a sync body had taken after its last send()
+
+    def is_empty(self, topic: str) -> bool:
+        """Return whether the cache shows no unread message on this topic.
+
+        A stale answer is harmless, because a new message wakes the run.
+        """
+        return self.topics is not None and topic not in self.topics
+
+    def forget_topics(self) -> None:
+        self.expires_at = 0.0
+        self.topics = None
+
+
+@dataclass(slots=True)
+class Throttles:
+    """Tracks when progress() and cancelled() last used the database, to limit how often they do.
+
+    The times are `time.monotonic()` values.
+    """
+
+    progress_due: float = -math.inf  # when the latest value is, or was, to be written
+    cancel_checked_at: float = -math.inf
+    has_checked_for_cancel: bool = False  # whether cancelled() was called since progress() last began a write
+
+
+@dataclass(slots=True)
+class WaitingCalls:
+    """Caches the times at which one rate limit will let the waiting steps of one run start.
+
+    This lets concurrent steps share a query.
+    """
+
+    dues: dict[str, float] = field(default_factory=dict)
+    expires: float = -math.inf
+    limits: set[KeyLimit] = field(default_factory=set)  # those that the times were computed from
+
+    def get_due(self, call: str) -> float:
+        return self.dues.get(call, 0.0) if time.monotonic() < self.expires else 0.0

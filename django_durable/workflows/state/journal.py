@@ -1,0 +1,159 @@
+"""Holds a run's history, and writes to it on behalf of the workflow function.
+
+Only the execution that holds the run's claim may write. Each write carries the claim's `Fence`, which
+`runs.batch` checks under the run's row lock. After a cancel or a takeover, it fails with Superseded.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import partial
+from typing import Any
+
+from asgiref.sync import sync_to_async
+from django.db import connections
+
+from django_durable.core.record_names import ASYNCIO_TIMER
+from django_durable.core.run import Run, Wait, Waiting
+from django_durable.exceptions import Suspended
+from django_durable.registry import workflows
+from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
+from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Receipt, Write
+from django_durable.workflows.state.commit_order import CommitOrder
+from django_durable.workflows.state.host import Host
+from django_durable.workflows.state.stop import Stop
+
+History = dict[int, StoredCheckpoint]  # by step number
+
+
+class Journal:
+    """The calls and writes of one call of a workflow function. A failed write stops the function."""
+
+    def __init__(self, run: Run, history: History, host: Host, stop: Stop, *, is_async: bool = False) -> None:
+        self.run = run
+        self.host = host
+        self.stop = stop
+        self.is_async = is_async
+        self.claimed_at = time.monotonic()
+        self.history = history  # as it was before this call of the function
+        self.timer_records: list[StoredCheckpoint] = []  # They aren't calls, and are kept out of `history`.
+        if history and min(history) < 0:
+            self.timer_records = [row for row in history.values() if row.name == ASYNCIO_TIMER]
+            self.history = {step: row for step, row in history.items() if row.name != ASYNCIO_TIMER}
+        self.calls = 0  # how many step numbers were taken
+        self.enqueues = 0  # how many of them belong to enqueues
+        # The latest write of a sync workflow, which keeps running until it needs the commit. Writes are
+        # committed in order, so earlier ones needn't be tracked.
+        self.pending_write: Receipt | None = None
+        self.commit_order: CommitOrder | None = None  # None until an async workflow executes concurrent calls
+        self.batches_children = True  # False once a batch has rejected children of this run
+
+    @property
+    def is_plain_task(self) -> bool:
+        """Whether this is a Django task that has at most enqueued others, and so is never replayed."""
+        return self.calls == self.enqueues and workflows.get(self.run.name).may_do_without_steps
+
+    @property
+    def has_pending_children(self) -> bool:
+        return self.pending_write is not None and type(self.pending_write.write) is Children
+
+    def estimate_time(self) -> float:
+        """Return a Unix time that is a little before the database's current time, without a query."""
+        return self.run.started_us / 1_000_000 + time.monotonic() - self.claimed_at
+
+    def record(self, *writes: Checkpoint | Children, waits: bool = True, is_last: bool = False) -> Receipt:
+        """Submit checkpoints or new child runs to be saved, and return a `Receipt` that tracks the commit."""
+        # `is_last` means that the run is about to finish, so its result can share the transaction.
+        receipts = [Receipt(write, is_last=is_last) for write in writes]
+        receipt = receipts[-1]
+        try:
+            self._submit(*receipts)
+        except BaseException as error:
+            receipt.finish(error=error)
+        # An async workflow can't leave the wait to its next call, which would block the event loop.
+        if receipt.error is not None or (self.is_async and waits):
+            self.await_commit(receipt)
+        if not self.is_async:
+            self.pending_write = receipt  # The next durable call waits for the commit.
+        return receipt
+
+    def commit(self, write: Write) -> Any:
+        """Submit a database write, wait for it to commit, and return its result or raise its error."""
+        receipt = Receipt(write, is_awaited=True)
+        self._submit(receipt)
+        return receipt.wait()
+
+    def poll(self, change: Change, suspension: Wait) -> Any:
+        """Commit a poll, and return its rows. If it finds nothing, the same commit may suspend the run."""
+        receipt = Receipt(change, is_awaited=True)
+        waiting = Ending(
+            self.run.fence, Waiting(suspension), is_optional=True, step=change.params.get("step")
+        )
+        ending = Receipt(waiting, is_awaited=True)
+        self._submit(ending, receipt)
+        is_suspended = ending.wait()
+        if is_suspended:
+            suspended = Suspended(suspension, is_written=True)
+            self.stop.replace(suspended)
+            raise suspended
+        return receipt.wait()
+
+    async def commit_from_loop(self, change: Change) -> None:
+        """Commit a write from the event loop. Don't cancel this."""
+        receipt = Receipt(change, is_awaited=True)
+        if self.host.in_worker:  # Only a worker's writer takes a write without blocking.
+            self._submit(receipt)
+            loop = asyncio.get_running_loop()
+            committed = asyncio.Event()
+            receipt.then(partial(loop.call_soon_threadsafe, committed.set))
+            await committed.wait()
+        else:
+            await sync_to_async(self._submit)(receipt)
+        self.await_commit(receipt)
+
+    @contextmanager
+    def joining(self) -> Iterator[Callable[[Write], Any]]:
+        """Yield a function that executes a database write for this run.
+
+        Inside `atomic()`, the write joins the caller's transaction. Otherwise, the function waits until the
+        write has been committed separately.
+        """
+        using = self.host.writer.using
+        with self.host.writer.joining() as join:
+            yield lambda write: join(write) if connections[using].in_atomic_block else self.commit(write)
+
+    def await_writes(self) -> None:
+        """Wait until everything that a sync workflow has recorded is committed."""
+        receipt = self.pending_write
+        self.pending_write = None
+        if receipt is not None:
+            self.await_commit(receipt)
+
+    def await_children(self) -> None:
+        """Wait until the child runs that this workflow has just enqueued are committed.
+
+        Until then, their insert may still be rejected because their ids already exist.
+        """
+        if self.has_pending_children:
+            self.await_writes()
+
+    def await_commit(self, receipt: Receipt) -> None:
+        """Wait for a write to commit. If it fails, raise its error here and in later durable calls."""
+        self.host.writer.exit_if_forked()
+        try:
+            receipt.wait()
+        except ChildrenRejected as rejected:
+            self.stop.replace(rejected)  # Whatever the body did since is void, even continue_as_new().
+            raise
+        except BaseException as error:
+            self.stop.set(error)
+            raise
+
+    def _submit(self, *receipts: Receipt) -> None:
+        if self.commit_order is not None:
+            for receipt in receipts:
+                self.commit_order.watch(receipt)
+        self.host.writer.submit(*receipts)

@@ -1,0 +1,85 @@
+"""Decides when a workflow function must stop before it has returned."""
+
+from __future__ import annotations
+
+import logging
+import time
+
+from django_durable.core.run import Run
+from django_durable.exceptions import DeadlinePassed
+
+REFUSALS = 100  # rejected calls after which a body is assumed to be looping forever
+REFUSED_FOR = 0.1  # seconds by which each further call is delayed
+STILL_RUNNING = (
+    "The code of run %s %s is still running although its execution has ended (%s). It catches "
+    "BaseException, and keeps its slot until it returns or the process exits."
+)
+
+logger = logging.getLogger("django_durable.bodies")
+
+
+class Stop:
+    """Holds the exception that ends one call of a workflow function. The first reason stands.
+
+    Every later durable call raises that exception, and so does `Body` if the function catches it and returns.
+    The reasons are:
+
+    * Superseded: the run was cancelled or taken over, or its worker is exiting.
+    * DeadlinePassed: the run's deadline has passed.
+    * Suspended and ContinuedAsNew: the run continues in a later execution.
+    * WorkerStopping: an outage interrupted the run during a shutdown.
+    * An error that shows that the code doesn't fit the run, such as UnexpectedStep.
+    * The error of a write that failed, such as ChildrenRejected.
+    """
+
+    def __init__(self, run: Run, due: float | None = None) -> None:
+        self.due = due  # the run's deadline on the monotonic clock
+        self.was_reported = False  # whether cancelled() has returned True
+        self.has_returned = False  # whether the function has returned or raised
+        self._run = run
+        self._reason: BaseException | None = None
+        self._refusals = 0
+
+    @property
+    def reason(self) -> BaseException | None:
+        return self._reason
+
+    @property
+    def is_due(self) -> bool:
+        return self.due is not None and time.monotonic() >= self.due
+
+    @property
+    def is_ending(self) -> bool:
+        """Whether the function has finished or must stop, and so can no longer affect the run."""
+        return self.has_returned or self.is_due or self._reason is not None
+
+    def set(self, reason: BaseException) -> BaseException:
+        """Stop the function, and return the reason that stands. Any thread may call this."""
+        if self._reason is None:
+            self._reason = reason
+        return self._reason
+
+    def replace(self, reason: BaseException) -> None:
+        """Stop the function for a reason that makes any earlier one void."""
+        self._reason = reason
+
+    def note_deadline(self) -> None:
+        if self.is_due:
+            self.set(DeadlinePassed(self._run.id))
+
+    def check(self, *kinds: type[BaseException]) -> None:
+        """Raise the reason if there is one. If exception classes are given, ignore other reasons."""
+        if self._reason is not None and isinstance(self._reason, kinds or BaseException):
+            raise self._reason
+
+    def check_call(self) -> None:
+        """Reject a durable call if the function must stop. Slow down a function that keeps trying."""
+        self.note_deadline()
+        if self._reason is None:
+            return
+        self._refusals += 1
+        if self._refusals == REFUSALS:
+            logger.error(STILL_RUNNING, self._run.name, self._run.id, self._reason)
+        if self._refusals >= REFUSALS:
+            time.sleep(REFUSED_FOR)
+        raise self._reason
