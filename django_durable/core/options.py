@@ -45,21 +45,13 @@ class Way(Flag):
     Each field of `Options` uses these flags to declare where that option is supported.
     """
 
-    ENQUEUE = auto()
-    ENQUEUE_MANY = auto()
-    DEBOUNCE = auto()
-    CHILD = auto()
+    ENQUEUE = auto()  # from using()
     SCHEDULE = auto()
     TASK = auto()
     DECORATOR = auto()  # as an argument of @workflow
-    COMMAND = auto()  # to durable_enqueue, from the decorator or a flag
     HANDLER = auto()  # to a failure handler, from its decorator
     BY_NAME = auto()  # to enqueue_by_name(), from the decorator
-    FORK = auto()
     AGAIN = auto()  # "Run again with edited arguments" in the admin
-
-    USING = ENQUEUE | ENQUEUE_MANY | DEBOUNCE | CHILD
-    COPIES = FORK | AGAIN
 
 
 EVERY_WAY = ~Way(0)
@@ -124,53 +116,44 @@ def _check_attributes(name: str, attributes: object) -> object:
 class Options:
     """The options of one enqueue. None means the default of the workflow function or the queue."""
 
-    id: str | None = _option(
-        _identifier("run id"), Storage.COLUMN, Way.ENQUEUE | Way.DEBOUNCE | Way.CHILD | Way.COMMAND
-    )
+    id: str | None = _option(_identifier("run id"), Storage.COLUMN, Way.ENQUEUE)
     queue: str | None = _option(_identifier("queue name"), Storage.COLUMN, ~Way.BY_NAME)
     priority: int | None = _option(lambda name, value: check_priority(value), Storage.COLUMN, ~Way.BY_NAME)
     partition_key: str | None = _option(check_identifier, Storage.COLUMN, ~Way.BY_NAME)
     limit_key: str | None = _option(check_identifier, Storage.COLUMN, ~Way.BY_NAME)
-    deduplication_id: str | None = _option(
-        check_identifier, Storage.COLUMN, Way.ENQUEUE | Way.CHILD | Way.SCHEDULE
-    )
-    delay: timedelta | float | None = _option(
-        check_duration, Storage.DERIVED, (Way.USING & ~Way.DEBOUNCE) | Way.COMMAND
-    )
-    run_at: datetime | None = _option(_check_time, Storage.DERIVED, (Way.USING & ~Way.DEBOUNCE) | Way.TASK)
+    deduplication_id: str | None = _option(check_identifier, Storage.COLUMN, Way.ENQUEUE | Way.SCHEDULE)
+    delay: timedelta | float | None = _option(check_duration, Storage.DERIVED, Way.ENQUEUE)
+    run_at: datetime | None = _option(_check_time, Storage.DERIVED, Way.ENQUEUE | Way.TASK)
     expires_in: timedelta | float | None = _option(
-        check_duration, Storage.DERIVED, Way.USING | Way.SCHEDULE | Way.TASK
+        check_duration, Storage.DERIVED, Way.ENQUEUE | Way.SCHEDULE | Way.TASK
     )
-    expires_at: datetime | None = _option(_check_time, Storage.COLUMN, Way.USING)
+    expires_at: datetime | None = _option(_check_time, Storage.COLUMN, Way.ENQUEUE)
     timeout: timedelta | float | None = _option(
         partial(check_duration, positive=True), Storage.COLUMN, ~Way.BY_NAME
     )
-    deadline: datetime | None = _option(_check_time, Storage.COLUMN, Way.USING)
+    deadline: datetime | None = _option(_check_time, Storage.COLUMN, Way.ENQUEUE)
     max_attempts: int | None = _option(
         lambda name, value: check_integer(name, value, 1, MAX_ATTEMPTS), Storage.COLUMN, ~Way.BY_NAME
     )
-    app_version: str | None = _option(_identifier("app version"), Storage.COLUMN, Way.USING | Way.COPIES)
+    app_version: str | None = _option(_identifier("app version"), Storage.COLUMN, Way.ENQUEUE | Way.AGAIN)
     attributes: Mapping[str, Any] = _option(
-        _check_attributes, Storage.COLUMN, Way.USING | Way.SCHEDULE | Way.COPIES, default_factory=dict
+        _check_attributes, Storage.COLUMN, Way.ENQUEUE | Way.SCHEDULE | Way.AGAIN, default_factory=dict
     )
     on_conflict: OnConflict = _option(
-        partial(_check_choice, get_args(OnConflict)), Storage.NOWHERE, Way.USING, default="return_existing"
+        partial(_check_choice, get_args(OnConflict)), Storage.NOWHERE, Way.ENQUEUE, default="return_existing"
     )
     on_duplicate: OnDuplicate = _option(
         partial(_check_choice, get_args(OnDuplicate)),
         Storage.DERIVED,
-        Way.ENQUEUE | Way.CHILD | Way.TASK | Way.COPIES,
+        Way.ENQUEUE | Way.TASK | Way.AGAIN,
         default="reject",
     )
     ordered: bool = _option(
-        check_boolean,
-        Storage.DERIVED,
-        (Way.USING & ~Way.DEBOUNCE) | Way.DECORATOR | Way.COMMAND | Way.COPIES,
-        default=False,
+        check_boolean, Storage.DERIVED, Way.ENQUEUE | Way.DECORATOR | Way.AGAIN, default=False
     )
     keep: timedelta | float | None = _option(_check_keep, Storage.HEADER)
     # The rows that the run is about, which `payloads.row_keys` checks. In a decorator, it names parameters.
-    about: Any = _option(None, Storage.DERIVED, Way.USING | Way.TASK | Way.COPIES)
+    about: Any = _option(None, Storage.DERIVED, Way.ENQUEUE | Way.TASK | Way.AGAIN)
     # Whether the run inherits its parent's deadline. Passing timeout=None turns this off.
     inherits_deadline: bool = True
 

@@ -1,4 +1,4 @@
-"""Each way to start a run stores exactly the options that are declared for it in core/options.py."""
+"""Each way to start a run stores exactly the options that it supports, as declared in core/options.py."""
 
 from __future__ import annotations
 
@@ -54,6 +54,15 @@ DERIVED = {
     "about": lambda run: run.headers.get("durable.about") == [SAMPLES["about"]],
 }
 TASK_NAMES = {"queue": "queue_name", "run_at": "run_after", "deduplication_id": "unique"}
+SUPPORTED = {way.name: set(list_options(way)) for way in Way}
+# These ways have no flag, because the package never looks up their options.
+SUPPORTED |= {
+    "ENQUEUE_MANY": SUPPORTED["ENQUEUE"] - {"id", "deduplication_id", "on_duplicate"},
+    "DEBOUNCE": SUPPORTED["ENQUEUE"] - {"deduplication_id", "on_duplicate", "delay", "run_at", "ordered"},
+    "CHILD": SUPPORTED["ENQUEUE"],
+    "COMMAND": SUPPORTED["DECORATOR"] | {"id", "delay"},
+    "FORK": SUPPORTED["AGAIN"],
+}
 
 
 def job(run=None):
@@ -62,44 +71,44 @@ def job(run=None):
 
 def start(way, options, client):
     """Start a run in this way, and return its id."""
-    if way is Way.TASK:
+    if way == "TASK":
         return (
             task(job)
             .using(**{TASK_NAMES.get(name, name): value for name, value in options.items()})
             .enqueue()
             .id
         )
-    if way is Way.COMMAND:
+    if way == "COMMAND":
         flags = {name: options.pop(name) for name in ("id", "delay") if name in options}
         call_command("durable_enqueue", workflow(**options)(job).name, stdout=(output := StringIO()), **flags)
         return output.getvalue().strip()
-    if way is Way.DECORATOR:
+    if way == "DECORATOR":
         return workflow(**options)(job).enqueue().id
-    if way is Way.BY_NAME:
+    if way == "BY_NAME":
         return enqueue_by_name(workflow(**options)(job).name).id
-    if way is Way.HANDLER:
+    if way == "HANDLER":
         run = workflow(name="failing", on_failure=workflow(**options)(job))(job).enqueue()
         run.cancel()
         return run.follow_ups()[0].id
     enqueuer = workflow(schedulable=True)(job).using(**options)
-    if way is Way.ENQUEUE_MANY:
+    if way == "ENQUEUE_MANY":
         return enqueuer.enqueue_many([((), {})])[0].id
-    if way is Way.DEBOUNCE:
+    if way == "DEBOUNCE":
         return enqueuer.debounce("key", 60).enqueue().id
-    if way is Way.CHILD:
+    if way == "CHILD":
         parent = workflow(name="parent", queue="parents")(lambda: enqueuer.enqueue().id).enqueue()
         drain("parents")
         return parent.result()
-    if way is Way.SCHEDULE:
+    if way == "SCHEDULE":
         schedules.set("daily", enqueuer, every=DAY)
         return schedules.run_now("daily").id
     run = enqueuer.enqueue()
-    if way is Way.FORK:
+    if way == "FORK":
         return run.fork().id
-    if way is Way.AGAIN:
+    if way == "AGAIN":
         client.post(f"/admin/durable/workflowstatus/{run.id}/again/", {"arguments": '{"args": []}'})
         return WorkflowStatus.objects.exclude(pk=run.id).get().id
-    assert way is Way.ENQUEUE
+    assert way == "ENQUEUE"
     return run.id
 
 
@@ -109,7 +118,7 @@ def is_carried(name, way, client):
             pk=start(way, {name: SAMPLES[name], **REQUIRES.get(name, {})}, client)
         )
     except (InvalidOption, InvalidSchedule, TypeError):
-        if way in DECLARATIONS[name].ways:
+        if name in SUPPORTED[way]:
             raise
         return False
     match DECLARATIONS[name].storage:
@@ -119,11 +128,11 @@ def is_carried(name, way, client):
             return run.headers.get(name) == SAMPLES[name]
         case Storage.DERIVED:
             return DERIVED[name](run)
-    return way not in Way.COPIES  # It was accepted, and there is nothing to store or to copy.
+    return way not in ("FORK", "AGAIN")  # It was accepted, and there is nothing to store or to copy.
 
 
 @pytest.mark.django_db
-@pytest.mark.parametrize("way", Way, ids=lambda way: way.name)
+@pytest.mark.parametrize("way", SUPPORTED)
 def test_each_way_to_start_a_run_stores_exactly_its_supported_options(way, admin_client, settings):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "QUEUES": []}}
     for queue in ("mail", "parents"):
@@ -134,7 +143,7 @@ def test_each_way_to_start_a_run_stores_exactly_its_supported_options(way, admin
         if is_carried(name, way, admin_client):
             carried.add(name)
         connection.savepoint_rollback(savepoint)
-    assert carried == set(list_options(way))
+    assert carried == SUPPORTED[way]
 
 
 def test_workflow_and_task_signatures_list_every_option_that_they_support():
