@@ -460,6 +460,10 @@ class WorkflowDeclaration:
         """The names of the positional parameters, in order."""
         return _get_positional_names(self.function)
 
+    def list_parameters(self) -> list[inspect.Parameter]:
+        """Return the parameters whose arguments are stored with a run."""
+        return list(get_signature(self.function).parameters.values())
+
     def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
         """Map each parameter to its argument or default. Raise TypeError if the arguments don't match."""
         return _bind_arguments(self.function, args, kwargs)

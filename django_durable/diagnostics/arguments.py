@@ -10,7 +10,7 @@ from typing import Any
 from django_durable.core.adapters import PlainCall, adapters
 from django_durable.payloads.redaction import call_redaction, redacted, redacts
 from django_durable.payloads.values import MARK
-from django_durable.registry import get_signature, workflows
+from django_durable.registry import workflows
 
 HIDDEN = "•••"
 
@@ -23,9 +23,7 @@ def list_parameters(workflow: str) -> list[Parameter] | None:
     for adapter in adapters:
         if declaration.function is adapter.get_body():
             return adapter.list_parameters(workflow)
-    task = getattr(declaration, "task", None)
-    parameters = list(get_signature(task.func if task else declaration.function).parameters.values())
-    return parameters[bool(task and task.takes_context) :]
+    return declaration.list_parameters()
 
 
 def name_positions(workflow: str, count: int) -> list[str]:

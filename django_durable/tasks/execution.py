@@ -10,7 +10,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import cache, partial
-from inspect import iscoroutinefunction
+from inspect import Parameter, iscoroutinefunction
 from typing import Any
 
 from asgiref.sync import sync_to_async
@@ -29,7 +29,7 @@ from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.imports import ImportRefused
-from django_durable.registry import workflows
+from django_durable.registry import get_signature, workflows
 from django_durable.runs.headers import restored
 from django_durable.runs.tasks import BaseTaskDeclaration
 from django_durable.tasks.arguments import normalize_result
@@ -105,6 +105,10 @@ class TaskDeclaration(BaseTaskDeclaration):
 
     def as_scheduled(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> ScheduledTask:
         return ScheduledTask(self.task, args, kwargs)
+
+    def list_parameters(self) -> list[Parameter]:
+        parameters = list(get_signature(self.task.func).parameters.values())
+        return parameters[1:] if self.task.takes_context else parameters
 
     def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
         bound = bind_call(self.task, args, kwargs)

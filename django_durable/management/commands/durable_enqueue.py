@@ -20,7 +20,8 @@ from django_durable.exceptions.messages import escape_controls_in_json
 from django_durable.management.arguments import parse_duration, parse_value
 from django_durable.management.base import DurableCommand
 from django_durable.management.details import format_failure
-from django_durable.registry import WorkflowDeclaration, get_signature, workflows
+from django_durable.registry import get_signature, workflows
+from django_durable.runs.tasks import find_task
 from django_durable.workflows.calls.handle import Handle
 
 OPTIONS = ("queue", "priority", "delay", "id")
@@ -57,8 +58,14 @@ class Command(DurableCommand):
     def work(self, using: str, options: dict[str, Any]) -> None:
         given = {name: options[name] for name in OPTIONS if options[name] is not None}
         declaration = workflows.get(options["workflow"])
-        target = _prepare_target(declaration, given)
-        arguments = self._parse_arguments(options["arguments"], _get_function(declaration))
+        target: Any
+        if find_task(declaration.name) is None:
+            target = Enqueuer(declaration, declaration.options).using(**given)
+            function = declaration.function
+        else:
+            target = _prepare_task(declaration.origin, given)
+            function = target.func
+        arguments = self._parse_arguments(options["arguments"], function)
         try:
             added = target.enqueue(**arguments)
         except TypeError as error:
@@ -101,22 +108,15 @@ def _wait_for_result(run: Handle, wait: timedelta | bool) -> Any:
         ) from None
 
 
-def _prepare_target(declaration: WorkflowDeclaration, given: dict[str, Any]) -> Any:
-    """Return the workflow function or the task to call `enqueue()` on, with the options applied."""
-    if type(declaration) is WorkflowDeclaration:
-        return Enqueuer(declaration, declaration.options).using(**given)
+def _prepare_task(path: str, given: dict[str, Any]) -> Any:
+    """Return the Django task at this dotted path, with the command's options applied."""
     if "id" in given:
         raise CommandError("a task gets its id from the backend; enqueue it without --id")
     names = {"queue": "queue_name", "delay": "run_after"}
     options = {names.get(name, name): value for name, value in given.items()}
     if "run_after" in options:
         options["run_after"] += timezone.now()
-    return import_string(declaration.origin).using(**options)
-
-
-def _get_function(declaration: WorkflowDeclaration) -> Callable[..., Any]:
-    is_workflow = type(declaration) is WorkflowDeclaration
-    return declaration.function if is_workflow else import_string(declaration.origin).func
+    return import_string(path).using(**options)
 
 
 def _list_annotated_types(function: Callable[..., Any], name: str) -> set[str]:
