@@ -12,6 +12,7 @@ from functools import lru_cache
 from typing import Any, ClassVar, Final, Literal, NamedTuple
 
 from django_durable import discovery
+from django_durable.core.adapters import Adapter, adapters
 from django_durable.core.options import NAMES, Options, Way, list_options
 from django_durable.core.retry import RetryPolicy
 from django_durable.core.run import Run
@@ -536,6 +537,14 @@ class Registry:
         if name not in self._declared and not self.knows(name):
             raise UnknownWorkflow(name, self.meant_by(name))
         return self._declared[name]
+
+    def find_adapter(self, name: str) -> Adapter | None:
+        """Return the adapter if `name` is registered as a task of another library, such as Celery."""
+        if name in self:
+            for adapter in adapters:
+                if self._declared[name].function is adapter.get_body():
+                    return adapter
+        return None
 
     def meant_by(self, name: str) -> str | None:
         """Return the registered name most similar to `name`, for a "Did you mean" hint, or None.

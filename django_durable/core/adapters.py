@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Sequence
 from inspect import Parameter
 from typing import Any, NamedTuple, Protocol
@@ -59,3 +60,8 @@ class Adapter(Protocol):
 
 
 adapters: set[Adapter] = set()
+
+
+def holds_message(text: str) -> bool:
+    """Return whether this JSON, which may be truncated, holds a task message of a library such as Celery."""
+    return any(re.match(adapter.message_pattern, text) for adapter in adapters)

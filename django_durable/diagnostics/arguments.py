@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from copy import deepcopy
 from inspect import Parameter
 from typing import Any
@@ -19,11 +18,9 @@ def list_parameters(workflow: str) -> list[Parameter] | None:
     """Return the parameters of a workflow or task, or None if it isn't registered in this process."""
     if not workflows.knows(workflow):
         return None
-    declaration = workflows.get(workflow)
-    for adapter in adapters:
-        if declaration.function is adapter.get_body():
-            return adapter.list_parameters(workflow)
-    return declaration.list_parameters()
+    if adapter := workflows.find_adapter(workflow):
+        return adapter.list_parameters(workflow)
+    return workflows.get(workflow).list_parameters()
 
 
 def name_positions(workflow: str, count: int) -> list[str]:
@@ -33,11 +30,6 @@ def name_positions(workflow: str, count: int) -> list[str]:
     rest = next((each.name for each in parameters if each.kind == Parameter.VAR_POSITIONAL), None)
     first = len(names) if rest else 0
     return names + [f"{rest or 'args'}[{position - first}]" for position in range(len(names), count)]
-
-
-def holds_message(text: str) -> bool:
-    """Return whether this JSON, which may be truncated, holds a task message of a library such as Celery."""
-    return any(re.match(adapter.message_pattern, text) for adapter in adapters)
 
 
 def hides_arguments(stored: Any) -> bool:

@@ -144,7 +144,7 @@ def _find_task(key: str) -> str | None:
     for adapter in adapters:
         # This must work even if this process hasn't loaded the task.
         name = key.removeprefix(adapter.limit_key_prefix)
-        is_other_workflow = workflows.knows(name) and workflows.get(name).function is not adapter.get_body()
+        is_other_workflow = workflows.knows(name) and workflows.find_adapter(name) is not adapter
         if name != key and not is_other_workflow:
             return name
     return None

@@ -15,7 +15,6 @@ from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast
 
 from django_durable.conf import settings
-from django_durable.core.adapters import adapters
 from django_durable.core.header_keys import AFTER_HEADER, CALL_HEADER, FORMAT_HEADER, TURN_HEADER
 from django_durable.core.options import Options
 from django_durable.core.run import from_microseconds
@@ -454,7 +453,8 @@ def _insert(
     answer = statements.fetch(statement, params, using)
     inserted: dict[str, int] = {row[0]: row[1] for row in answer}
     queue_exists = not answer or answer[0][2]
-    if not queue_exists and (makes_queue or _belongs_to_adapter(params["name"])):
+    # The queues of another library's tasks, such as Celery's, need no declaration.
+    if not queue_exists and (makes_queue or workflows.find_adapter(params["name"])):
         # If the settings declare the queue, this creates it with its limits.
         create_missing_queues(using)
         Queue.objects.using(using).get_or_create(name=params["queue"])
@@ -463,11 +463,6 @@ def _insert(
         notify_workers(using, _choose_subject(params))
         _announce(list(inserted), params, using, queue_exists=queue_exists)
     return inserted
-
-
-def _belongs_to_adapter(name: str) -> bool:
-    """Return whether this is a task of another library, such as Celery, whose queues need no declaration."""
-    return name in workflows and any(workflows.get(name).function is each.get_body() for each in adapters)
 
 
 def _choose_subject(params: dict[str, Any]) -> str:

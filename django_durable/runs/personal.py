@@ -17,7 +17,7 @@ from django.db import DEFAULT_DB_ALIAS, connections, models, transaction
 from django.db.models import CASCADE, PROTECT, RESTRICT, Exists, Model, OuterRef, Q, QuerySet, Value
 from django.db.models.fields.json import KT
 
-from django_durable.core.adapters import adapters
+from django_durable.core.adapters import adapters, holds_message
 from django_durable.core.header_keys import (
     FOLLOW_UPS_HEADER,
     FOLLOWS_HEADER,
@@ -182,7 +182,7 @@ class PersonalRuns:
         for payload in _iter_payloads(unfinished, self.using):
             text = serializer.convert_to_json(payload.text, payload.tag) or ""
             # A Celery message names the tasks that led to it, without needing them.
-            if not any(re.match(adapter.message_pattern, text) for adapter in adapters):
+            if not holds_message(text):
                 yield from ((payload.run, ids[each]) for each, _ in SCALAR.findall(text) if each in ids)
 
     def find_key_holders(self, pks: Mapping[Any, object]) -> set[str]:
