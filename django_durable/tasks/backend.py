@@ -54,9 +54,9 @@ from django_durable.tasks.declaration import (
     check_call,
     check_options,
     check_values,
-    fill_key,
     get_limits,
     list_row_keys,
+    name_arguments,
 )
 from django_durable.tasks.results import create_local_result, describe_error, mark_started, update_result
 from django_durable.tasks.uniqueness import list_call_hashes, list_deduplication_ids
@@ -252,7 +252,9 @@ class DurableBackend(BaseBackend):
 
     def _fill_key(self, task: AnyTask, name: str, args: list[Any], kwargs: dict[str, Any]) -> Any:
         key = self.option(task, name)
-        return fill_key(key, task, args, kwargs) if isinstance(key, str) and "{" in key else key
+        if isinstance(key, str) and "{" in key:
+            return key.format_map(name_arguments(task, args, kwargs))
+        return key
 
     def _build_options(
         self, task: AnyTask, args: list[Any], kwargs: dict[str, Any], ids: list[str]

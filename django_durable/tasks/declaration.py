@@ -372,9 +372,7 @@ def list_row_keys(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> tup
     """Return the keys, such as "shop.order:7", of the model instances that the task's `about=` refers to."""
     keys: tuple[RowKey, ...] = getattr(task, "row_keys", ())
     if names := get_about(task):
-        bound = bind_call(task, args, kwargs)
-        bound.apply_defaults()
-        keys = (*find_row_keys(names, bound.arguments), *keys)
+        keys = (*find_row_keys(names, name_arguments(task, args, kwargs)), *keys)
     return keys
 
 
@@ -423,14 +421,11 @@ def bind_call(task: AnyTask, args: Iterable[Any], kwargs: Mapping[str, Any]) -> 
     return get_signature(task.func).bind(*["context"] * task.takes_context, *args, **kwargs)
 
 
-def fill_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
-    """Fill in a template such as "account:{account_id}" with the arguments of a task call.
-
-    Raise TypeError if the task's function doesn't accept the arguments.
-    """
+def name_arguments(task: AnyTask, args: Iterable[Any], kwargs: Mapping[str, Any]) -> dict[str, Any]:
+    """Map each parameter to its argument or default. Raise TypeError if the arguments don't match."""
     bound = bind_call(task, args, kwargs)
     bound.apply_defaults()
-    return template.format_map(bound.arguments)
+    return bound.arguments
 
 
 class TaskDecorator(Protocol):

@@ -50,7 +50,6 @@ from django_durable.tasks.contract import (
 from django_durable.tasks.declaration import (
     ScheduledTask,
     TaskBackOff,
-    bind_call,
     build_retry_policy,
     check_call,
     get_about,
@@ -58,6 +57,7 @@ from django_durable.tasks.declaration import (
     get_handler,
     get_limits,
     get_run_name,
+    name_arguments,
     takes_task_result,
 )
 from django_durable.tasks.results import create_result, describe_error
@@ -111,9 +111,8 @@ class TaskDeclaration(BaseTaskDeclaration):
         return parameters[1:] if self.task.takes_context else parameters
 
     def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
-        bound = bind_call(self.task, args, kwargs)
-        bound.apply_defaults()
-        return dict(list(bound.arguments.items())[self.task.takes_context :])
+        named = name_arguments(self.task, args, kwargs)
+        return {each.name: named[each.name] for each in self.list_parameters()}
 
     def get_retry_delay(self, run: Run, error: BaseException) -> float | None:
         failures = run.attempt + 1
