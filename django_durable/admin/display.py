@@ -25,7 +25,7 @@ from django.utils.timezone import get_current_timezone, is_aware, localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable.core.durations import in_words, looks_like_duration, read
+from django_durable.core.durations import in_whole_units, in_words, looks_like_duration, read
 from django_durable.core.states import FINAL, PARKED, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
@@ -38,7 +38,6 @@ from django_durable.models.workflow import UNDO_WORKFLOW
 if TYPE_CHECKING:
     from django_durable.runs.refusals import RunFacts
 
-UNITS = ((86_400, "d"), (3_600, "h"), (60, "min"), (1, "s"))
 NOTHING = "-"  # the admin's placeholder for an empty value
 
 DATABASE = "database"  # the query parameter that names the database of a page
@@ -66,7 +65,7 @@ def length(span: timedelta | None) -> str:
         return f"{seconds * 1000:.0f} ms"
     if seconds < 60:
         return f"{seconds:.1f} s"
-    return " ".join(part for part in _parts(int(seconds))[:2] if not part.startswith("0 "))
+    return in_whole_units(span, most=2)
 
 
 class TimeFormat:
@@ -101,8 +100,7 @@ def format_age(age: timedelta | None) -> str:
     """Format an age or a wait coarsely: "40 s", "12 min" or "3 h 5 min". None becomes an empty string."""
     if age is None:
         return ""
-    seconds = max(int(age.total_seconds()), 0)
-    return f"{seconds} s" if seconds < 60 else length(timedelta(minutes=seconds // 60))
+    return in_whole_units(age, most=1 if age < timedelta(hours=1) else 2)
 
 
 def ago(instant: datetime, now: datetime) -> SafeString | str:
@@ -118,15 +116,6 @@ def exact(instant: datetime) -> SafeString | str:
 
 def _time_of_day(local: datetime) -> str:
     return f"{local:%H:%M:%S}.{local.microsecond // 1000:03}"
-
-
-def _parts(seconds: int) -> list[str]:
-    parts: list[str] = []
-    for size, unit in UNITS:
-        count, seconds = divmod(seconds, size)
-        if count or parts:
-            parts.append(f"{count} {unit}")
-    return parts
 
 
 @lru_cache(maxsize=1024)

@@ -72,6 +72,18 @@ def in_words(duration: timedelta) -> str:
     return " ".join(parts)
 
 
+def in_whole_units(duration: timedelta, most: int | None = None) -> str:
+    """Format a duration, rounded down to whole seconds, or to its `most` largest units if that is given.
+
+    For example, 3 h 5 min 20.5 s in two units is `3 h 5 min`. A negative duration is `0 s`.
+    """
+    duration = max(duration, timedelta(0))
+    units = [unit for _name, unit in LARGEST_FIRST if unit <= duration]
+    units.append(UNITS["s"])
+    smallest = min(units[:most])
+    return in_words(duration - duration % smallest)
+
+
 def in_seconds(value: object) -> Any:
     """Convert a timedelta to seconds. Return any other value unchanged."""
     return value.total_seconds() if isinstance(value, timedelta) else value

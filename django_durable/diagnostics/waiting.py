@@ -20,7 +20,7 @@ from django_durable.claims.limited import LimitedClaim
 from django_durable.claims.readers import FrontReader
 from django_durable.claims.usage import OldestInFlight, UsageCounter
 from django_durable.conf import settings
-from django_durable.core.durations import in_words
+from django_durable.core.durations import in_whole_units
 from django_durable.core.record_names import CURSOR
 from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import statements
@@ -207,7 +207,7 @@ def check_worker(run: Any, workers: AbleWorkers) -> Reason | None:
     elif worker in workers.with_lease and not has_missed_heartbeats(worker, run.clock):
         return None
     else:
-        silence = in_words(timedelta(seconds=int((run.clock - worker.heartbeat_at).total_seconds())))
+        silence = in_whole_units(run.clock - worker.heartbeat_at)
         text = _("No heartbeat from worker %(worker)s for %(time)s.") % {"worker": worker, "time": silence}
         since = worker.heartbeat_at
         until = worker.lease_expires_at if worker in workers.with_lease else None

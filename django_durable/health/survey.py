@@ -21,7 +21,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from django_durable.core.crashes import ALONE_AFTER
-from django_durable.core.durations import in_words
+from django_durable.core.durations import in_whole_units
 from django_durable.core.obstacles import MAX_INTERRUPTIONS, Obstacle
 from django_durable.core.states import (
     ACTIVE,
@@ -282,7 +282,7 @@ class Survey:
             yield _from_reason(self.workers.report_no_worker(queue.name), severity, **facts)
         elif not (is_explained or is_paused) and queue.waited is not None and queue.waited > self.max_age:
             text = _("A run in queue '%(queue)s' has been waiting for %(time)s. Its id is '%(id)s'.")
-            text %= {"queue": queue.name, "time": _round(queue.waited), "id": queue.oldest}
+            text %= {"queue": queue.name, "time": in_whole_units(queue.waited), "id": queue.oldest}
             text = " ".join([text, *(reason.text for reason in self.reasons.get(queue.name, ()))])
             todo = _("add workers, raise the limits that apply, or end the transaction that locks the run.")
             yield Problem("backlog", Severity.OUTAGE, text, todo, queue=queue.name, run=queue.oldest)
@@ -301,7 +301,7 @@ class Survey:
             if is_suspended and queue in examined and (obstacle is None or obstacle.cause == Cause.NO_WORKER):
                 continue
             text = _("Run '%(id)s' in queue '%(queue)s' has been due for %(time)s.")
-            text %= {"id": run, "queue": queue, "time": _round(overdue)}
+            text %= {"id": run, "queue": queue, "time": in_whole_units(overdue)}
             if obstacle is not None and self.workers.alive:
                 text, todo = f"{text} {obstacle.text}", obstacle.todo
             elif overdue > self.max_age:
@@ -320,7 +320,7 @@ class Survey:
             late = runs.filter(**{f"{column}__lt": since}, created_at__lt=since).order_by(column)
             for run, overdue in late.values_list("pk", Now() - Greatest(column, "created_at"))[:1]:
                 text = _("Run '%(id)s' should have timed out %(time)s ago.")
-                text %= {"id": run, "time": _round(overdue)}
+                text %= {"id": run, "time": in_whole_units(overdue)}
                 severity = self._escalate(Severity.STUCK, overdue)
                 yield Problem("timeout", severity, text, _advise_on_maintenance(), run=run)
 
@@ -335,7 +335,7 @@ class Survey:
         for overdue, name in heapq.nlargest(MAX_EXPLAINED, late):
             if overdue > self._patience:
                 text = _("Schedule '%(name)s' is overdue by %(time)s.")
-                text %= {"name": name, "time": _round(overdue)}
+                text %= {"name": name, "time": in_whole_units(overdue)}
                 severity = self._escalate(Severity.STUCK, overdue)
                 yield Problem("schedule", severity, text, _advise_on_maintenance(), schedule=name)
 
@@ -347,7 +347,7 @@ class Survey:
                 text = _(
                     "Run '%(id)s' should have stopped %(time)s ago, but its code still runs on %(worker)s."
                 )
-                text %= {"id": run, "time": _round(late), "worker": worker}
+                text %= {"id": run, "time": in_whole_units(late), "worker": worker}
                 todo = _("restart that worker, and add a timeout to the blocking call.")
                 yield Problem("not_stopping", self._escalate(Severity.STUCK, late), text, todo, run=run)
 
@@ -363,7 +363,7 @@ class Survey:
                 patience = timedelta(0) if obstacle is Obstacle.LOGIN else self._patience
                 if late > patience:
                     text, todo = _describe_obstacle(obstacle)
-                    text %= {"id": run, "time": _round(late), "worker": worker}
+                    text %= {"id": run, "time": in_whole_units(late), "worker": worker}
                     severity = self._escalate(Severity.STUCK, late)
                     yield Problem(obstacle, severity, text, todo, run=run or None)
 
@@ -456,9 +456,8 @@ class Survey:
         is_delayed = Q(status=Status.DELAYED, delay_until__gt=Now()) & ~Q(delay_until=HELD_UNTIL)
         runs = self._runs.filter(is_asleep | is_delayed, updated_at__gt=Now() + OVERDUE)
         for run, ahead in runs.values_list("pk", F("updated_at") - Now())[:MAX_EXPLAINED]:
-            text = (
-                f"Run '{run}' began to wait before the clock was set back, so it may be {_round(ahead)} late."
-            )
+            delay = in_whole_units(ahead)
+            text = f"Run '{run}' began to wait before the clock was set back, so it may be {delay} late."
             yield Problem("clock", Severity.STUCK, text, "cancel it, and enqueue or fork it again.", run=run)
 
     def _find_pauses(self) -> Iterator[Problem]:
@@ -535,7 +534,3 @@ def _describe_obstacle(obstacle: Obstacle) -> tuple[str, str]:
 
 def _advise_on_maintenance() -> str:
     return _("check that a worker runs without --no-maintenance, and whether an open transaction blocks it.")
-
-
-def _round(duration: timedelta) -> str:
-    return in_words(timedelta(seconds=duration // SECOND))

@@ -15,7 +15,7 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.dateparse import parse_datetime, parse_time
 
-from django_durable.core.durations import LARGEST_FIRST, looks_like_duration, read
+from django_durable.core.durations import in_whole_units, looks_like_duration, read
 from django_durable.core.states import sources
 from django_durable.database.statements import aware, is_storable
 from django_durable.diagnostics.reasons import format_error_type
@@ -140,14 +140,9 @@ def format_instant(moment: datetime) -> str:
     return f"{timezone.localtime(aware(moment)):%Y-%m-%d %H:%M:%S %Z}"
 
 
-def format_age(age: timedelta | None) -> str | None:
+def format_age(age: timedelta) -> str:
     """Format a duration in its largest unit only, such as `3 h`, so that a column is easy to scan."""
-    if age is None:
-        return None
-    for name, unit in LARGEST_FIRST:
-        if age >= unit:
-            return f"{age // unit} {name}"
-    return f"{max(int(age.total_seconds()), 0)} s"
+    return in_whole_units(age, most=1)
 
 
 def add_filters(parser: ArgumentParser) -> None:

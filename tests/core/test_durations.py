@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from django_durable.core.durations import LONGEST_DURATION, UNITS, in_words, read
+from django_durable.core.durations import LONGEST_DURATION, UNITS, in_whole_units, in_words, read
 from django_durable.exceptions import InvalidOption
 
 
@@ -105,6 +105,21 @@ def test_a_duration_finer_than_a_microsecond_is_refused(text):
 )
 def test_a_duration_is_formatted_without_rounding(length, words):
     assert in_words(length) == words
+
+
+@pytest.mark.parametrize(
+    ("length", "most", "words"),
+    [
+        (timedelta(seconds=-1), None, "0 s"),
+        (timedelta(milliseconds=999), 2, "0 s"),
+        (timedelta(hours=3, minutes=5, seconds=20.5), None, "3 h 5 min 20 s"),
+        (timedelta(hours=3, minutes=5, seconds=59), 2, "3 h 5 min"),
+        (timedelta(hours=3, minutes=59), 1, "3 h"),
+        (timedelta(days=2, minutes=5), 2, "2 d"),
+    ],
+)
+def test_a_duration_is_rounded_down_to_its_largest_units(length, most, words):
+    assert in_whole_units(length, most) == words
 
 
 @given(st.timedeltas(min_value=timedelta(0), max_value=LONGEST_DURATION))

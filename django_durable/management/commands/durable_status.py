@@ -194,7 +194,7 @@ def _format_problems(problems: Sequence[dict[str, Any]]) -> Iterator[str]:
             yield from (f"  - {printable(text)}" for text in texts)
 
 
-def _format_time_since(moment: str, now: datetime) -> str | None:
+def _format_time_since(moment: str, now: datetime) -> str:
     return format_age(now - datetime.fromisoformat(moment))
 
 
