@@ -29,7 +29,7 @@ from django_durable.core.durations import in_whole_units, in_words, looks_like_d
 from django_durable.core.states import FINAL, PARKED, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
-from django_durable.diagnostics.reasons import PAUSES, Cause, Reason, format_time, has_timed_out
+from django_durable.diagnostics.reasons import PAUSES, Cause, Reason, format_time, get_label
 from django_durable.diagnostics.stats import Tally
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
@@ -178,17 +178,6 @@ def status_chip(status: str) -> SafeString:
     return chip(words.get(status, status), TONES.get(status, "quiet"))
 
 
-def get_label(run: Any) -> str:
-    """Return the status to display for a run: TIMED_OUT, RETRYING, or else its stored status.
-
-    Retries are detected from `run.reasons`, so call `explain()` first to set that attribute.
-    """
-    if has_timed_out(run):
-        return TIMED_OUT
-    is_retrying = any(reason.cause == Cause.RETRY for reason in getattr(run, "reasons", ()))
-    return RETRYING if is_retrying else str(run.status)
-
-
 def undo_chip(run: RunFacts) -> SafeString | str:
     """Render a badge with the state of the run's undo, such as "Undo failed". Return "" if it has no undo."""
     if not run.is_undone:
@@ -207,7 +196,9 @@ def describe_follow_up(run: RunFacts, links: Links) -> SafeString | str:
 
 
 def run_chip(run: Any) -> SafeString:
-    return status_chip(get_label(run))
+    """Render the badge for a run. It can say "Retrying" only if `explain()` has set `run.reasons`."""
+    reasons = getattr(run, "reasons", ())
+    return status_chip(get_label(run, reasons))
 
 
 class LengthField(forms.DurationField):

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from django_durable.core.durations import in_words
-from django_durable.core.states import Status
+from django_durable.core.states import RETRYING, TIMED_OUT, Status
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp, aware
 from django_durable.models import Executor, WorkflowStatus
@@ -148,6 +148,14 @@ def format_error_type(path: str | None) -> str:
 def has_timed_out(run: Any) -> bool:
     """Return whether the run was cancelled after its deadline had passed."""
     return run.status == Status.CANCELLED and run.deadline is not None and run.deadline <= run.completed_at
+
+
+def get_label(run: Any, reasons: Sequence[Reason]) -> str:
+    """Return the status to display, given why the run waits: TIMED_OUT, RETRYING or its stored status."""
+    if has_timed_out(run):
+        return TIMED_OUT
+    is_retrying = any(reason.cause == Cause.RETRY for reason in reasons)
+    return RETRYING if is_retrying else str(run.status)
 
 
 def describe_cancellation(run: Any, error: str | None) -> str:

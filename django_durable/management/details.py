@@ -11,17 +11,17 @@ from django_durable import control
 from django_durable.core.durations import in_words
 from django_durable.core.header_keys import FOLLOWS_HEADER, OCCURRENCE_HEADER
 from django_durable.core.record_names import CURSOR, GIVEN_UP, RETRIES, WAITS
-from django_durable.core.states import LABELS, PARKED, Status
+from django_durable.core.states import LABELS, PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.diagnostics.payloads import Payload, Retries, parse_retries
 from django_durable.diagnostics.reasons import (
     AbleWorkers,
-    Cause,
     Reason,
     describe_cancellation,
     describe_crashes,
     format_error_type,
+    get_label,
     has_timed_out,
 )
 from django_durable.diagnostics.stats import QueueAtWork
@@ -54,6 +54,7 @@ PAYLOAD_CHARACTERS = 300  # characters shown of the input and the output
 MAX_STEPS = 50
 MILLISECOND = timedelta(milliseconds=1)
 QUEUE_COLUMNS = ("queue", "backlog", "oldest", "running", "limit", "workers", "why the first run is waiting")
+STATUS_NAMES: dict[Any, str] = {**LABELS, RETRYING: "Retrying", TIMED_OUT: "Timed out"}
 MOMENTS = {"enqueued": "created_at", "started": "started_at", "ended": "completed_at"}
 
 
@@ -131,10 +132,7 @@ def describe_run(run: Any) -> Iterator[str]:
 
 
 def format_status(run: WorkflowStatus, reasons: Sequence[Reason]) -> str:
-    """Return "Retrying" or "Timed out" if either applies to the run, and otherwise the name of its status."""
-    if any(reason.cause == Cause.RETRY for reason in reasons):
-        return "Retrying"
-    return "Timed out" if has_timed_out(run) else LABELS[Status(run.status)]
+    return STATUS_NAMES[get_label(run, reasons)]
 
 
 def _format_crashes(history: History) -> Iterator[str]:

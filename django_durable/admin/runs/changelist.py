@@ -31,7 +31,6 @@ from django_durable.admin.display import (
     describe_follow_up,
     explain,
     format_age,
-    get_label,
     length,
     moment,
     short,
@@ -59,6 +58,7 @@ from django_durable.diagnostics.reasons import (
     describe_cancellation,
     describe_crashes,
     format_error_type,
+    get_label,
 )
 from django_durable.diagnostics.stats import Tally, count_statuses
 from django_durable.exceptions.messages import legible
@@ -265,7 +265,7 @@ class ListRows:
         column = "completed_at" if is_sorted_by_end(self.request.GET.dict()) else "created_at"
         render_state = cache(self._render_state)
         for run in runs:
-            run.state = render_state(get_label(run), run.queue)
+            run.state = render_state(get_label(run, run.reasons), run.queue)
             run.summary = self._summarize(run, run.error_start if self.shows_payloads else None, run.cause)
             run.context = self._render_context(run)
             run.time = self._render_time(run, getattr(run, column))
