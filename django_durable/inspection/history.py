@@ -17,7 +17,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from django.db.models import Case, OuterRef, Q, Subquery, TextField, When
+from django.db.models import Case, OuterRef, Q, QuerySet, Subquery, TextField, When
 from django.db.models.functions import JSONObject, Left
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -210,20 +210,27 @@ class History:
         if run.status == Status.PENDING and self.has_end:
             self._add_running_steps()
 
+    @property
+    def stored_steps(self) -> QuerySet[StepOutput]:
+        """All of the run's stored records, which include their results and errors."""
+        return StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk)
+
+    @property
+    def is_whole(self) -> bool:
+        return self.has_start and self.has_end
+
     @cached_property
     def whole(self) -> History:
         """A `History` with all of the run's calls, or only the first ones if there are too many to load."""
-        if self.has_start and self.has_end:
+        if self.is_whole:
             return self
-        records = StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk)
-        is_too_long = records[MAX_MEASURED:].exists()
+        is_too_long = self.stored_steps[MAX_MEASURED:].exists()
         return History(self.run, self.using, most=None if is_too_long else MAX_MEASURED + 1)
 
     def _read(self, wanted: Q, order: str) -> list[Record]:
         has_time = When(name__in=[SLEEP, RETRIES, *TIMERS], then=Left("output", TIME_CHARACTERS))
         rows = (
-            StepOutput.objects.using(self.using)
-            .filter(wanted, workflow_id=self.run.pk)
+            self.stored_steps.filter(wanted)
             .annotate(failed=Q(error__isnull=False), until=Case(has_time, output_field=TextField()))
             .order_by(order)
             .values_list(*Record._fields)
@@ -479,7 +486,7 @@ class History:
     def measure(self) -> Durations:
         """Divide the time since the run was created into queueing, working and waiting."""
         total = self.end - self.created_at
-        if not (self.has_start and self.has_end):
+        if not self.is_whole:
             first = self.first_start
             return Durations(first - self._first_due if first else None, None, None, None, total)
         spent = _add_up([*self._periods, *self._list_idle_periods()], self.created_at, self.end)

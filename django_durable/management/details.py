@@ -42,7 +42,7 @@ from django_durable.management.output import (
     printable,
     table,
 )
-from django_durable.models import Executor, StepOutput, WorkflowStatus
+from django_durable.models import Executor, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads.errors import Failure, restore, root_cause, summary
 from django_durable.payloads.redaction import redacted_failure
@@ -177,7 +177,7 @@ def _format_occurrence(stored: Any) -> str | None:
 def _read_retries(history: History) -> dict[int, Retries]:
     """Return {step number: its failed attempts} for the steps that are still being retried."""
     numbers = [-call.number for call in history.calls[-MAX_STEPS:] if call.name == RETRIES]
-    records = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=numbers)
+    records = history.stored_steps.filter(step__in=numbers)
     return {
         -step: parse_retries(Payload(text, len(text)) if text else None, failures, history.run.name)
         for step, failures, text in records.order_by("-step").values_list("step", "attempts", "output")
@@ -185,7 +185,7 @@ def _read_retries(history: History) -> dict[int, Retries]:
 
 
 def _read_cursors(history: History, numbers: list[int]) -> dict[int, Cursor | None]:
-    records = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=numbers)
+    records = history.stored_steps.filter(step__in=numbers)
     return {
         step: parse_cursor(Payload(text, len(text)) if text else None)
         for step, text in records.values_list("step", "output")
@@ -196,25 +196,19 @@ def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[st
     """Yield the lines of a table of a run's latest steps, sleeps, waits and child runs."""
     calls = history.calls[-MAX_STEPS:]
     failed = [call.record.step for call in calls if call.record and call.failed]
-    steps = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=failed)
-    errors = dict(steps.values_list("step", "error"))
+    errors = dict(history.stored_steps.filter(step__in=failed).values_list("step", "error"))
     cursors = _read_cursors(history, [call.number for call in calls if call.name.startswith(CURSOR)])
     runs = WorkflowStatus.objects.using(history.using).filter(
         pk__in=[call.child for call in calls if call.child]
     )
     children = {child.pk: child for child in runs.only("name", "status", "completed_at")}
-    rows = [
-        _format_child(call, children[call.child], history)
-        if call.child and call.child in children
-        else _format_call(
-            call,
-            errors.get(call.record.step) if call.record else None,
-            cursors.get(call.number),
-            retrying,
-            history,
-        )
-        for call in calls
-    ]
+    rows = []
+    for call in calls:
+        if call.child in children:
+            rows.append(_format_child(call, children[call.child], history))
+        else:
+            error = errors.get(call.record.step) if call.record else None
+            rows.append(_format_call(call, error, cursors.get(call.number), retrying, history))
     if rows:
         yield ""
         yield from table(("step", "name", "duration", "result"), rows)
@@ -239,9 +233,8 @@ def _format_call(
         name = " ".join(filter(None, describe_call(retries.step or "(retried step)")))
         result += f", {pluralize(retries.failures, 'failed attempt')}" if retries.failures else ", snoozed"
     elif cursor:
-        result += (
-            f", {cursor.rows:,} of {cursor.rows if cursor.is_done else max(cursor.total, cursor.rows):,} rows"
-        )
+        total = cursor.rows if cursor.is_done else max(cursor.total, cursor.rows)
+        result += f", {cursor.rows:,} of {total:,} rows"
     elif call.record and call.record.attempts > 1:
         result += f", attempt {call.record.attempts}"
     return call.number, name, _format_duration(took), f"run {call.child}" if call.child else result

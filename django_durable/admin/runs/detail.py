@@ -284,7 +284,7 @@ class RunPage:
         history, wanted, only_failed = self._current, self._requested_step, "failed" in self.request.GET
         if only_failed:
             wanted = self._failed_records.filter(step__gte=wanted or 1).values_list("step", flat=True).first()
-        if wanted and not (history.has_start and history.has_end):
+        if wanted and not history.is_whole:
             history = History(self.run, self.using, around=wanted)
         if only_failed:
             start = sum(call.failed for call in history.calls[: find_position(history, wanted or 1)])
@@ -307,12 +307,11 @@ class RunPage:
 
     @property
     def _failed_records(self) -> Any:
-        steps = StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk, step__gt=0)
-        return steps.filter(error__isnull=False).order_by("step")
+        return self._current.stored_steps.filter(step__gt=0, error__isnull=False).order_by("step")
 
     def _count_failed_steps(self) -> int:
         history = self._current
-        if history.has_start and history.has_end:
+        if history.is_whole:
             return sum(call.failed for call in history.calls)
         return int(self._failed_records.count())
 

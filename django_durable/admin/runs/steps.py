@@ -42,7 +42,6 @@ from django_durable.inspection.history import (
     to_utc,
 )
 from django_durable.models import WorkflowStatus
-from django_durable.models.history import StepOutput
 from django_durable.payloads.errors import Failure
 
 STEPS_PER_PAGE = 50
@@ -187,7 +186,7 @@ class Steps:
     def _read_payloads(self, numbers: list[int], columns: dict[str, Any]) -> dict[int, Any]:
         if not numbers:
             return {}
-        steps = StepOutput.objects.using(self.history.using).filter(workflow_id=self.run.pk, step__in=numbers)
+        steps = self.history.stored_steps.filter(step__in=numbers)
         rows: Any = steps.annotate(**columns).values_list("step", "serialization", *columns, named=True)
         return {row.step: row for row in rows}
 
