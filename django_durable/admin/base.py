@@ -28,10 +28,10 @@ from django.http import (
     QueryDict,
 )
 from django.template.response import TemplateResponse
+from django.urls import URLPattern, path
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.text import capfirst
-from django.utils.translation import gettext
 from django.utils.translation import gettext as _
 
 from django_durable import discovery
@@ -154,6 +154,11 @@ class DurableAdmin(Admin):
                 pattern.callback = with_dots_restored(in_requested_database(self, pattern.callback))
         return patterns
 
+    def build_route(self, page: str, route: str, view: Callable[..., Any], **kwargs: Any) -> URLPattern:
+        """Return the URL pattern of an extra admin view, which `Links.to()` finds by the name `page`."""
+        name = f"{self.opts.app_label}_{self.opts.model_name}_{page}"
+        return path(route, self.admin_site.admin_view(view), kwargs, name)
+
     def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[RowLinks]:
         return RowLinks
 
@@ -205,7 +210,7 @@ class DurableAdmin(Admin):
     def action_checkbox(self, obj: Any) -> SafeString:
         """Build the checkbox directly, because Django's version renders a template for each row."""
         box = '<input type="checkbox" name="{}" value="{}" class="action-select" aria-label="{}">'
-        label = gettext("Select this object for an action - {}").format(obj)
+        label = _("Select this object for an action - {}").format(obj)
         return format_html(box, ACTION_CHECKBOX_NAME, obj.pk, label)
 
     def save_model(self, request: HttpRequest, obj: Any, form: Any, change: bool) -> None:

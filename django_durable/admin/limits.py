@@ -11,7 +11,6 @@ from django.contrib.admin.utils import unquote
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.urls import path
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.text import capfirst
@@ -62,11 +61,12 @@ class LimitAdmin(DurableAdmin):
 
     def get_urls(self) -> list[Any]:
         """Add the URLs that put a limit key on hold (pause it for a time) and that lift a hold."""
-        prefix = f"{self.opts.app_label}_{self.opts.model_name}"
-        view = self.admin_site.admin_view(require_POST(self._change_hold))
-        changes = {"hold": self._hold, "lift": self._lift}
-        own = [path(f"{name}/", view, {"change": each}, f"{prefix}_{name}") for name, each in changes.items()]
-        return own + super().get_urls()
+        view = require_POST(self._change_hold)
+        return [
+            self.build_route("hold", "hold/", view, change=self._hold),
+            self.build_route("lift", "lift/", view, change=self._lift),
+            *super().get_urls(),
+        ]
 
     def _change_hold(self, request: HttpRequest, change: Callable[[HttpRequest, str], str]) -> HttpResponse:
         require(request, "change_limit")

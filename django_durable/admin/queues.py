@@ -10,7 +10,6 @@ from django.contrib.admin.utils import unquote
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.urls import path
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
@@ -82,11 +81,9 @@ class QueueAdmin(DurableAdmin):
 
     def get_urls(self) -> list[Any]:
         """Add the URLs that the pause and unpause buttons of all admin pages post to."""
-        prefix = f"{self.opts.app_label}_{self.opts.model_name}"
-        view = self.admin_site.admin_view(require_POST(self._switch_one))
-        own = [path(f"<path:key>/{name}/", view, {"name": name}, f"{prefix}_{name}") for name in SWITCHES]
-        pauses = self.admin_site.admin_view(self._pauses_view)
-        own.append(path("pauses/", pauses, name=f"{prefix}_pauses"))
+        switch = require_POST(self._switch_one)
+        own = [self.build_route(name, f"<path:key>/{name}/", switch, name=name) for name in SWITCHES]
+        own.append(self.build_route("pauses", "pauses/", self._pauses_view))
         return own + super().get_urls()
 
     def _pauses_view(self, request: HttpRequest) -> HttpResponse:

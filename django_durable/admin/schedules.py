@@ -14,7 +14,6 @@ from django.db import transaction
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.urls import path
 from django.utils.formats import date_format
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
@@ -156,14 +155,9 @@ class ScheduleAdmin(DurableAdmin):
 
     def get_urls(self) -> list[Any]:
         """Add the URLs that the buttons on a schedule's page post to."""
-        view = self.admin_site.admin_view(require_POST(self._apply_action))
+        view = require_POST(self._apply_action)
         own = [
-            path(
-                f"<path:key>/{action.__name__}/",
-                view,
-                {"action": action},
-                f"durable_schedule_{action.__name__}",
-            )
+            self.build_route(action.__name__, f"<path:key>/{action.__name__}/", view, action=action)
             for action in (pause, resume, run_now)
         ]
         return own + super().get_urls()

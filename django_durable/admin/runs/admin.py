@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from django.contrib import admin
@@ -10,7 +9,6 @@ from django.contrib.admin.utils import unquote
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.urls import path
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_POST
 
@@ -78,18 +76,13 @@ class RunAdmin(RunListAdmin):
 
     def get_urls(self) -> list[Any]:
         """Add the command URLs before Django's, which would match any path as a primary key."""
-        pages: list[tuple[str, str, Callable[..., HttpResponse]]] = [
-            ("ask", "ask/<str:key>/", self._ask_view),
-            ("do", "<path:key>/do/<str:name>/", self._do_view),
-            ("send", "<path:key>/send/", require_POST(self._send_view)),
-            ("again", "<path:key>/again/", self._again_view),
+        return [
+            self.build_route("ask", "ask/<str:key>/", self._ask_view),
+            self.build_route("do", "<path:key>/do/<str:name>/", self._do_view),
+            self.build_route("send", "<path:key>/send/", require_POST(self._send_view)),
+            self.build_route("again", "<path:key>/again/", self._again_view),
+            *super().get_urls(),
         ]
-        prefix = f"{self.opts.app_label}_{self.opts.model_name}"
-        own = [
-            path(route, self.admin_site.admin_view(view), name=f"{prefix}_{name}")
-            for name, route, view in pages
-        ]
-        return own + super().get_urls()
 
     def _ask_view(self, request: HttpRequest, key: str) -> HttpResponse:
         from django_durable.admin.runs.bulk import ConfirmPage
