@@ -61,6 +61,7 @@ from django_durable.diagnostics.reasons import (
     format_time,
     has_timed_out,
 )
+from django_durable.diagnostics.stats import Tally
 from django_durable.diagnostics.suspects import count_suspected_crashes
 from django_durable.diagnostics.waiting import is_held, why_waiting
 from django_durable.exceptions.messages import is_written_call
@@ -512,7 +513,7 @@ class RunPage:
         total = counts.total()
         if total <= min(sum(row.kind == "child" for row in page.rows), 1):
             return None  # There is nothing to sum up.
-        shown = f"{total:,}" if total <= MAX_CHILDREN else f"{MAX_CHILDREN:,}+"
+        shown = Tally.capped(total, MAX_CHILDREN)
         return {
             "text": ngettext("%(count)s child", "%(count)s children", total) % {"count": shown},
             "url": self.links.runs(parent=self.run.pk),

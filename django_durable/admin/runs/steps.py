@@ -327,14 +327,16 @@ class Steps:
         history, status = self.history, self.run.status
         begin = history.last_progress
         detail = self._find_awaited("message") or self._find_awaited("event") or ""
+        has_open_row = any(row.is_in_progress and row.kind != "child" for row in rows)
+        have_calls_ended = all(call.end for call in history.calls)
         if status == Status.PENDING:
-            if any(row.is_in_progress and row.kind != "child" for row in rows):
+            if has_open_row:
                 return None
             title, kind, bar = _("Running"), "step", "open"
             begin = max(begin, history.claimed_at or begin)
             note = _("A step is recorded when it finishes.")
         elif status == Status.WAITING and not self.run.wait_topic:
-            if any(row.is_in_progress and row.kind != "child" for row in rows):
+            if has_open_row:
                 return None
             kind, bar, note = "wait", "waiting", ""
             woken_at = to_utc(self.run.wake_at or history.now)
@@ -355,10 +357,10 @@ class Steps:
             note = _("The run lost its worker here, in the next step or in the workflow's own code.")
             if history.fatal_step:
                 title, note = describe_call(history.fatal_step)[0], title
-        elif status == Status.CANCELLED and history.wait_topic and all(call.end for call in history.calls):
+        elif status == Status.CANCELLED and history.wait_topic and have_calls_ended:
             title, kind, bar = self._name_unrecorded_wait([]) or "", "wait", "wait"
             note = _("The run was still waiting when it timed out or was cancelled.")
-        elif status == Status.CANCELLED and rows and all(call.end for call in history.calls):
+        elif status == Status.CANCELLED and rows and have_calls_ended:
             title, kind, bar = _("Interrupted"), "wait", "wait"
             note = _("Nothing more had been recorded when the run was cancelled.")
         elif status in (Status.ENQUEUED, Status.DELAYED) and rows:
