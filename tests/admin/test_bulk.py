@@ -135,6 +135,7 @@ def test_the_confirmation_page_warns_if_no_worker_can_execute_a_background_bulk_
     assert (run.queue, run.headers["min_format"]) == ("mail", 3)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("_few_at_once")
 @pytest.mark.parametrize("count", [2, 3])
 def test_a_bulk_retry_or_cancel_is_listed_in_the_activity_log_of_an_affected_run(admin_client, drain, count):
@@ -160,6 +161,7 @@ def test_the_url_of_an_unknown_admin_command_returns_404(admin_client, address):
     assert admin_client.get(f"{LIST}{address}?status=ERROR").status_code == 404
 
 
+@pytest.mark.slow
 class TestSearchTypeIsPreserved:
     @pytest.fixture(autouse=True)
     def _runs(self):
@@ -217,6 +219,7 @@ def test_a_small_bulk_action_writes_one_admin_log_entry_that_lists_all_its_runs(
     assert "Retry: queue" in admin_client.get("/admin/").text
 
 
+@pytest.mark.slow
 class TestErrorInOneRun:
     @pytest.fixture(autouse=True)
     def _runs(self):

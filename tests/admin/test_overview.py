@@ -146,6 +146,7 @@ def test_a_missing_queue_is_reported_with_its_waiting_runs(admin_client):
     assert "Queue &#x27;mial&#x27; does not exist." in admin_client.get(FRONT).content.decode()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("span", "count"), [("hour", 1), ("day", 2), ("week", 3), ("", 1), ("year", 1)])
 def test_the_time_range_for_recent_failures_can_be_chosen(admin_client, span, count):
     for age in (timedelta(), timedelta(hours=2), timedelta(days=3), timedelta(days=30)):
@@ -155,6 +156,7 @@ def test_the_time_range_for_recent_failures_can_be_chosen(admin_client, span, co
     assert admin_client.get(group.count.url).context["cl"].result_count == count
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("span", ["hour", "day", "week"])
 def test_each_bar_of_the_charts_links_to_the_runs_that_it_counts(admin_client, mail, span):
     failed(ValueError("no"), ago=timedelta(minutes=40))
@@ -207,6 +209,7 @@ def test_each_status_tab_shows_a_count_and_links_to_the_runs_that_it_counts(admi
     assert (html.count('warn">Retrying<'), html.count('warn">Timed out<')) == (2, 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("query", ["name=shop.a", "q=shop.a&status=SUCCESS", "name=shop.a&error=KeyError"])
 def test_each_status_tab_of_a_filtered_list_shows_the_number_of_runs_that_it_links_to(admin_client, query):
     for name in ("shop.a", "shop.a", "shop.b"):

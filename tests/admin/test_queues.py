@@ -77,6 +77,7 @@ def test_the_list_of_queues_shows_their_load_and_a_missing_worker(admin_client):
     assert html.index(">Active<") < html.index(">No worker<")
 
 
+@pytest.mark.slow
 class TestQueueLimits:
     def test_the_form_saves_the_limits(self, admin_client):
         queue = QueueFactory.create()

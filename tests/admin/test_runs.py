@@ -251,6 +251,7 @@ DAMAGED = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("columns", DAMAGED, ids=lambda columns: repr(columns)[:40])
 def test_pages_render_with_a_bounded_size_whatever_a_run_contains(admin_client, columns):
     run = altered(run_in(Status.ERROR, does=three_steps), **columns)
@@ -267,6 +268,7 @@ def test_pages_render_with_a_bounded_size_whatever_a_run_contains(admin_client, 
 EVIL = """<img src=x onerror=alert(1)>"'</script><script>alert(1)</script>{{7*7}}"""
 
 
+@pytest.mark.slow
 def test_text_from_a_run_is_escaped_on_every_page(admin_client):
     kind = type(EVIL, (Exception,), {})
     QueueFactory(name=EVIL)
@@ -341,6 +343,7 @@ def refuse_markup(response):
     assert "{{7*7}}" in html or "alert(1)" not in html
 
 
+@pytest.mark.slow
 class TestActions:
     @pytest.mark.parametrize("verb", ["cancel", "resume", "retry"])
     @pytest.mark.parametrize("status", Status)

@@ -40,6 +40,7 @@ CANVASES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CANVASES)
 def test_the_next_canvas_task_is_sent_once_even_if_the_previous_task_crashes(name, monkeypatch):
     from django_durable.contrib.celery.executing import attempts

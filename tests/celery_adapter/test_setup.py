@@ -140,6 +140,7 @@ def test_the_routing_key_decides_whether_a_task_bypasses_the_broker(new_app, mov
     assert [run.queue for run in WorkflowStatus.objects.all()] == ([queue] if queue in moved else [])
 
 
+@pytest.mark.slow
 def test_celerys_task_autodiscovery_does_not_fail_when_django_tasks_is_not_installed():
     program = """
 import sys

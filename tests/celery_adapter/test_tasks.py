@@ -153,6 +153,7 @@ def test_a_task_that_exhausts_its_retries_fails_with_its_error_and_calls_on_fail
     assert calls.count(("on_failure", ConnectionError)) == 1
 
 
+@pytest.mark.slow
 def test_repeated_retries_with_new_arguments_keep_the_history_bounded(monkeypatch):
     monkeypatch.setattr(f"{project.ADAPTER}.executing.runs.RECORDED_ATTEMPTS", 3)
     result = count_down.delay(7)
@@ -218,6 +219,7 @@ def test_a_rate_limit_is_enforced_across_workers():
     assert (calls[2:], Limit.objects.get().key) == ([1], "celery:limited")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("before", "after"), [(None, "9/s"), ("9/s", None), ("9/s", "99/s")])
 def test_a_deploy_can_change_the_rate_limit_of_a_task_that_is_retrying(monkeypatch, before, after):
     monkeypatch.setattr(flaky, "rate_limit", before)
@@ -481,6 +483,7 @@ def test_a_crash_does_not_skip_the_countdown_of_a_retry(monkeypatch):
     assert result.get() == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("countdown", [0, 0.01])
 def test_a_retrying_task_goes_behind_the_tasks_that_are_already_queued(app, monkeypatch, countdown):
     @app.task(name=f"poll_{countdown}", bind=True, shared=False)

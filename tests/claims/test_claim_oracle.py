@@ -40,6 +40,7 @@ def _no_queues_but_those_of_a_world(db):
         cursor.execute("DELETE FROM durable_queue")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, SEEDS, A_TEST))
 def test_claims_from_random_queues_match_the_reference_implementation(first, monkeypatch):
     for seed in range(first, first + A_TEST):
@@ -59,6 +60,7 @@ def test_claims_from_random_queues_match_the_reference_implementation(first, mon
         connection.savepoint_rollback(before)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, SEEDS, A_TEST))
 @pytest.mark.parametrize("cursors", ["never", "always"])
 @pytest.mark.django_db(transaction=True)

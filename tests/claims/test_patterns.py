@@ -131,6 +131,7 @@ class TestDisplay:
         assert "2 of 2" in admin_client.get(reverse("admin:durable_limit_changelist")).content.decode()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fair", [False, True])
 @pytest.mark.parametrize("pruned", [0, 3000])
 @pytest.mark.usefixtures("new_tables")

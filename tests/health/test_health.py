@@ -110,6 +110,7 @@ def test_the_deep_health_check_does_not_report_waiting_or_retried_runs_as_damage
     assert problems(HOUR, deep=True) == []
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("_runs")
 @pytest.mark.parametrize(
     ("damage", "expected"),
@@ -137,6 +138,7 @@ def test_the_deep_health_check_names_the_damaged_run(execute, damage, expected):
         call_command("durable_health", "--deep")
 
 
+@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_limit_that_is_exceeded_is_reported_unless_it_was_lowered_after_the_runs_started(execute):
     claimer = Claimer(ExecutorFactory().id, "default")
@@ -161,6 +163,7 @@ def test_the_deep_health_check_needs_no_write_access(execute):
         connection.close()
 
 
+@pytest.mark.slow
 def test_a_run_of_a_dead_worker_is_reported_when_its_recovery_is_overdue(execute):
     lost = ExecutorFactory().id
     job.using(id="stuck").enqueue()
@@ -173,12 +176,14 @@ def test_a_run_of_a_dead_worker_is_reported_when_its_recovery_is_overdue(execute
         assert "stuck" in problem
 
 
+@pytest.mark.slow
 def test_a_queue_that_does_not_exist_is_reported():
     job.using(queue="defualt").enqueue()
     (problem,) = problems()
     assert "defualt" in problem
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("delay", [None, HOUR])
 def test_a_run_that_is_overdue_is_reported_unless_its_queue_is_paused(execute, delay):
     sleeper.using(id="late", delay=delay).enqueue()
@@ -192,6 +197,7 @@ def test_a_run_that_is_overdue_is_reported_unless_its_queue_is_paused(execute, d
     assert problems(HOUR) == []
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("_runs")
 def test_a_run_woken_during_the_check_is_not_reported_as_a_lost_wake_up():
     """Statements that are sent together share a timestamp, so the wake-up is later than the check's."""
@@ -239,6 +245,7 @@ def reported(admin_client):
     return find_causes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("end", ["fails", "is cancelled"])
 def test_an_unsuccessful_undo_is_reported_until_it_is_retried_or_deleted(reported, end):
     run = sale.enqueue()
@@ -268,6 +275,7 @@ def test_an_old_run_with_an_unknown_workflow_is_reported_even_after_being_deferr
     assert "code" in problem
 
 
+@pytest.mark.slow
 def test_a_run_with_an_unknown_workflow_is_still_reported_after_it_returns_to_the_queue(reported, execute):
     run = enqueue_by_name("gone.away")
     drain()
@@ -277,6 +285,7 @@ def test_a_run_with_an_unknown_workflow_is_still_reported_after_it_returns_to_th
     assert (run.status, reported()) == ("ENQUEUED", ["no_code"])
 
 
+@pytest.mark.slow
 def test_a_run_whose_history_does_not_match_the_deployed_code_is_reported_as_missing_code(
     reported, monkeypatch
 ):
@@ -289,6 +298,7 @@ def test_a_run_whose_history_does_not_match_the_deployed_code_is_reported_as_mis
     assert [reason.error for reason in control.why_waiting(run)] == ["UnexpectedStep"]
 
 
+@pytest.mark.slow
 def test_a_manually_delayed_retry_is_not_reported_as_missing_code(reported):
     run = job.using(max_attempts=2).enqueue(True)
     Runner(Host(Writer("default"))).run(*Claimer(ExecutorFactory().id, "default").claim("default", 1).runs)
@@ -298,6 +308,7 @@ def test_a_manually_delayed_retry_is_not_reported_as_missing_code(reported):
     assert (reported(), control.why_waiting(run)[0].cause) == ([], "retry")
 
 
+@pytest.mark.slow
 def test_a_snoozed_step_is_not_reported_as_retrying(admin_client):
     @step
     def poll():
@@ -310,6 +321,7 @@ def test_a_snoozed_step_is_not_reported_as_retrying(admin_client):
     assert (page.result_count, count_statuses("default", 10)["retrying"].number) == (0, 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("column", ["deadline", "expires_at"])
 def test_the_health_check_reports_a_run_that_is_still_unfinished_long_after_its_deadline(
     reported, execute, column
@@ -322,6 +334,7 @@ def test_the_health_check_reports_a_run_that_is_still_unfinished_long_after_its_
     assert (len(problems(HOUR)), len(problems(timedelta(minutes=2)))) == (0, 1)
 
 
+@pytest.mark.slow
 def test_a_schedule_that_does_not_fire_is_reported_unless_it_is_paused(reported, execute):
     schedules.set("nightly", workflow(name="health.nightly", schedulable=True)(lambda: None), every=HOUR)
     assert reported() == []
@@ -334,6 +347,7 @@ def test_a_schedule_that_does_not_fire_is_reported_unless_it_is_paused(reported,
     assert reported() == []
 
 
+@pytest.mark.slow
 def test_a_schedule_that_has_never_fired_is_reported_once_its_first_run_is_late(reported, execute):
     schedules.set("hourly", workflow(name="health.hourly", schedulable=True)(lambda: None), cron="0 * * * *")
     assert reported() == []
@@ -344,6 +358,7 @@ def test_a_schedule_that_has_never_fired_is_reported_once_its_first_run_is_late(
     assert reported() == []
 
 
+@pytest.mark.slow
 def test_a_sleeping_run_whose_version_has_no_worker_is_reported_when_it_is_due(reported, execute):
     sleeper.enqueue()
     drain()
@@ -362,6 +377,7 @@ def test_code_that_keeps_running_after_a_cancel_is_reported(reported, seconds, c
     assert reported() == causes
 
 
+@pytest.mark.slow
 def test_a_paused_queue_is_not_unhealthy(execute):
     control.pause("default")
     job.enqueue()
@@ -375,6 +391,7 @@ def test_the_health_check_knows_every_trigger_that_the_migrations_create():
         assert dict(cursor.fetchall()) == TRIGGERS
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("damage", "hint"),
     [
@@ -394,6 +411,7 @@ def test_a_trigger_that_does_not_fire_is_reported(reported, execute, damage, hin
         require_triggers("default")
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_a_missing_step_is_found_even_if_it_is_named_like_the_attempt_of_a_celery_task(execute):
     attempt = step(name="attempt")(lambda: None)

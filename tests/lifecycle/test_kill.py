@@ -14,9 +14,16 @@ from tests.testapp.models import Ledger, Probe
 RUNS = 120
 PLACES = ("one", "three", "four", "six")
 MOMENTS = (1, 9, 23, 55, 90, 134, 180, 230, 280, 330)  # traces left of 480, at which the worker is killed
+QUICK_MOMENT = 55  # the only one in the quick stage
 
 
-@pytest.mark.parametrize("moment", size(MOMENTS[::3], thorough=MOMENTS))
+@pytest.mark.parametrize(
+    "moment",
+    [
+        pytest.param(moment, marks=() if moment == QUICK_MOMENT else pytest.mark.slow)
+        for moment in size(MOMENTS[::3], thorough=MOMENTS)
+    ],
+)
 def test_killing_a_worker_at_any_moment_loses_and_duplicates_no_work(start, moment):
     runs = {handle.id for handle in six_steps.enqueue_many([((), {})] * RUNS)}
     victim = start("--slots=4")

@@ -88,7 +88,7 @@ def test_an_idle_worker_keeps_working_after_its_connections_are_cut(start):
 
 
 def test_a_limit_is_enforced_while_a_killed_worker_is_replaced(start):
-    """B028: what it ran counts until it is taken over, so no two run together at any moment."""
+    """The killed worker's runs count until they are taken over, so two never execute at once."""
     Queue.objects.filter(pk="default").update(concurrency=1)
     gated.enqueue_many([(("g",), {})] * 3)
     victim = start("--slots=3")
@@ -104,7 +104,7 @@ def test_a_limit_is_enforced_while_a_killed_worker_is_replaced(start):
 
 
 def test_recovery_works_while_all_slots_are_busy(start):
-    """B063: the limit is filled by what a killed worker ran."""
+    """The runs of a killed worker fill the limit."""
     Queue.objects.filter(pk="default").update(concurrency=2)
     gated.enqueue_many([(("g",), {})] * 6)
     victim = start("--slots=2")

@@ -127,14 +127,13 @@ class TestPruner:
     @pytest.mark.parametrize("status", sorted(ACTIVE))
     @pytest.mark.parametrize("age", [0.0, DAY])
     def test_a_run_that_has_not_ended_is_never_deleted(self, db, status, age):
-        """B038"""
         run = WorkflowFactory.create(status=status, created_at="2020-01-01T00:00:00Z")
         retention = dict.fromkeys((*FINAL, *ACTIVE), age)
         assert Pruner("default", retention).run_once().total == 0
         assert WorkflowStatus.objects.filter(pk=run.pk).exists()
 
     def test_retention_counts_from_the_end_of_the_run(self, db):
-        """B039: a run that took longer than the retention is kept for it."""
+        """A run that took longer than the retention period is still kept for that long."""
         WorkflowFactory.create(created_at="2020-01-01T00:00:00Z", completed_at=ago(60))
         assert Pruner("default", {"SUCCESS": DAY}).run_once().total == 0
 
@@ -145,7 +144,6 @@ class TestPruner:
         assert list(WorkflowStatus.objects.values_list("id", flat=True)) == [child.id]
 
     def test_a_new_run_with_the_id_of_a_deleted_run_finds_none_of_its_steps(self, db, drain):
-        """B004"""
         run = echo.using(id="order-1").enqueue(1)
         drain()
         StepFactory.create(workflow_id=run.id, step=1, name="note", output='"old"')

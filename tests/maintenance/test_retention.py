@@ -83,6 +83,7 @@ def count_rows_read():
         return cursor.fetchone()[0]
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 @pytest.mark.parametrize(
     ("kept", "retention"),

@@ -170,6 +170,7 @@ execute_from_command_line(["manage.py", "durable_limits", "list", "--format", %r
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", size(["text"], thorough=["text", "json"]))
 @pytest.mark.parametrize("count", [5, 5000], ids=["one buffer", "many"])
 def test_a_closed_output_pipe_ends_the_command_silently(form, count):

@@ -36,8 +36,4 @@ def test_the_support_folder_has_no_tests():
 
 
 def test_the_slow_stage_lists_only_existing_tests():
-    for entry in SLOW:
-        prefix, *names = entry.partition("[")[0].split("::")
-        paths = list(TESTS.glob(f"{prefix}*"))
-        assert paths, entry
-        assert all(name in paths[0].read_text() for name in names), entry
+    assert [entry for entry in SLOW if not (TESTS / entry).exists()] == []

@@ -39,6 +39,7 @@ def sequences() -> list[str]:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("start", [PAST_32_BITS, PAST_JAVASCRIPT])
 def test_runs_work_with_very_large_sequence_values(start):
     for name in sequences():

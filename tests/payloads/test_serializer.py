@@ -52,6 +52,7 @@ def nested(depth):
     return value
 
 
+@pytest.mark.slow
 @slow
 @given(stored.values)
 def test_every_storable_value_is_restored_with_its_types(value):
@@ -62,6 +63,7 @@ def test_every_storable_value_is_restored_with_its_types(value):
     text.encode("utf-8")
 
 
+@pytest.mark.slow
 @slow
 @given(stored.plain_values)
 def test_plain_values_are_serialized_as_standard_json(value):
@@ -74,6 +76,7 @@ def test_known_edge_case_values_are_restored_unchanged(value):
     assert same(decode(write(value), "json"), value)
 
 
+@pytest.mark.slow
 @settings(max_examples=100)
 @given(stored.values, stored.values)
 @example({"$": 1}, {"$": 2})

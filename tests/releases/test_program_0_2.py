@@ -112,6 +112,7 @@ def test_a_step_learns_that_its_run_was_cancelled():
     assert (seen, [run.status for run in runs]) == ([False, True], ["SUCCESS", "CANCELLED"])
 
 
+@pytest.mark.slow
 def test_an_isolated_step_has_a_process_of_its_own_which_may_die():
     body = workflow(name="program.apart")(lambda how: apart(how))
     ends, dies = body.enqueue("ends"), body.enqueue("dies")
@@ -122,6 +123,7 @@ def test_an_isolated_step_has_a_process_of_its_own_which_may_die():
     assert raised.value.exit_code == 3
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="memory is watched on Linux")
 def test_an_isolated_step_is_ended_at_its_limit_of_memory():
     run = workflow(name="program.grows")(lambda: apart("grows")).enqueue()

@@ -30,6 +30,7 @@ def test_a_cascading_cancel_cancels_the_children_of_a_child_that_has_ended(ended
     assert (status_of(middle), status_of(leaf)) == (ended, Status.CANCELLED)
 
 
+@pytest.mark.slow
 def test_a_second_cancel_finishes_an_interrupted_cascade():
     root = WorkflowFactory.create(status=Status.CANCELLED)
     child = started_by(root)
@@ -39,6 +40,7 @@ def test_a_second_cancel_finishes_an_interrupted_cascade():
         control.cancel(root.id, cascade=True)
 
 
+@pytest.mark.slow
 def test_a_tree_of_a_thousand_levels_is_cancelled_with_a_few_queries(django_assert_max_num_queries):
     run = root = WorkflowFactory.create(status=Status.WAITING)
     runs = [root]
@@ -50,6 +52,7 @@ def test_a_tree_of_a_thousand_levels_is_cancelled_with_a_few_queries(django_asse
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.CANCELLED}
 
 
+@pytest.mark.slow
 def test_a_tree_of_thousands_of_children_is_cancelled_with_a_few_queries(django_assert_max_num_queries):
     root = WorkflowFactory.create(status=Status.WAITING)
     WorkflowStatus.objects.bulk_create(

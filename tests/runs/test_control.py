@@ -147,6 +147,7 @@ def test_deleting_a_run_also_deletes_its_steps_events_messages_and_streams(drain
         assert not model.objects.exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("status", Status)
 @pytest.mark.parametrize("verb", ["delete", "postpone", "reprioritise", "annotate", "rewind"])
 def test_each_control_function_accepts_only_the_statuses_it_is_allowed_for(verb, status):
@@ -288,6 +289,7 @@ def test_a_cancelled_workflow_runs_no_further_step_whatever_it_catches(drain, ca
     assert run.status == Status.CANCELLED
 
 
+@pytest.mark.slow
 def test_a_workflow_that_keeps_ignoring_its_cancel_is_slowed_down_and_logged(drain, monkeypatch, caplog):
     monkeypatch.setattr(stop, "REFUSALS", 3)
 

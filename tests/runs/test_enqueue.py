@@ -83,6 +83,7 @@ def test_the_using_method_does_not_modify_the_original_workflow():
 INSTANT = datetime(2100, 7, 1, 12, 0, 0, 123456, tzinfo=UTC)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("option", ["run_at", "expires_at", "deadline"])
 @pytest.mark.parametrize(
     "zone",

@@ -125,6 +125,7 @@ def timed_out(run):
     assert enforce_deadlines() == (run.id,)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("end", [cancelled, timed_out])
 @pytest.mark.parametrize("wait", WAITS, ids=lambda wait: wait.__name__)
 def test_a_run_stopped_during_a_wait_resumes_from_that_wait(drain, wait, end):

@@ -69,6 +69,7 @@ def test_the_poller_waits_no_longer_than_its_interval_for_a_rate_window(kind):
     assert 900 < Watch(slots=5, interval=1000.0).tick() <= 1050
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 def test_the_poller_claims_each_time_a_short_rate_limit_window_reopens(kind):
     allow(kind, 2, 0.05)

@@ -281,7 +281,6 @@ LEAVINGS = {
 
 @pytest.mark.parametrize("what", LEAVINGS)
 def test_state_left_by_a_run_does_not_leak_into_the_next_run(house, what):
-    """B142"""
     leaves, looks, wanted = LEAVINGS[what]
     seen = []
     statuses = house.run(leaves, lambda: seen.append(looks()), lambda: seen.append(looks()))
@@ -364,7 +363,6 @@ def test_only_one_idle_slot_keeps_its_connection_and_later_runs_reuse_it(house, 
 
 
 def test_a_kept_connection_that_the_server_closed_does_not_fail_the_next_run(house):
-    """B120"""
     cut = "SELECT count(pg_terminate_backend(pid, 30000)) FROM pg_stat_activity"
     for _ in range(3):
         assert house.run(lambda: ask("SELECT 1")) == [Status.SUCCESS]

@@ -130,6 +130,7 @@ def test_a_burst_worker_finishes_all_runs_if_its_own_runs_fill_the_limit():
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.SUCCESS}
 
 
+@pytest.mark.slow
 def test_limit_capacity_is_freed_once_the_code_of_a_cancelled_run_stops():
     Queue.objects.update(concurrency=1)
     began, ends, next_began = threading.Event(), threading.Event(), threading.Event()
@@ -337,6 +338,7 @@ def test_a_worker_warns_if_its_poll_interval_is_at_least_as_long_as_its_lease(ca
     assert events(caplog) == []
 
 
+@pytest.mark.slow
 def test_a_run_timeout_is_enforced_without_waiting_for_the_next_poll():
     let_go, times = threading.Event(), []
 
@@ -360,6 +362,7 @@ def test_a_run_timeout_is_enforced_without_waiting_for_the_next_poll():
         thread.join(LONGEST)
 
 
+@pytest.mark.slow
 def test_a_deadline_is_enforced_during_a_graceful_shutdown():
     entered, let_go = threading.Event(), threading.Event()
 
@@ -438,6 +441,7 @@ def test_the_event_loop_survives_an_asyncio_task_that_calls_sys_exit():
     assert (first.status, second.status) == (Status.ERROR, Status.SUCCESS)
 
 
+@pytest.mark.slow
 def test_reaching_max_tasks_lets_the_last_run_finish_regardless_of_the_shutdown_timeout():
     @workflow(name="test.worker.last")
     async def last():

@@ -48,6 +48,7 @@ ERRORS: dict[str, BaseException] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("make", ERRORS)
 def test_any_exception_in_a_workflow_fails_its_run_and_the_worker_continues(drain, make):
     run = raise_it.enqueue(make)
@@ -61,6 +62,7 @@ def test_any_exception_in_a_workflow_fails_its_run_and_the_worker_continues(drai
         assert raised.value.path.endswith(make)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("make", ERRORS)
 def test_any_exception_in_a_step_is_recorded_and_reaches_the_workflow_once(drain, make):
     hits = []

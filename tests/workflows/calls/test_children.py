@@ -329,6 +329,7 @@ ODD = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("error", ODD, ids=lambda error: type(error).__name__)
 @pytest.mark.parametrize("is_async", [False, True])
 def test_a_parent_can_catch_its_childs_failure_whatever_the_exception_type(drain, error, is_async):

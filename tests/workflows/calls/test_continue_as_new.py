@@ -131,6 +131,7 @@ def test_continue_as_new_raises_outside_a_workflow():
         continue_as_new()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("branches", [5, 200])
 def test_the_query_count_of_handling_a_message_does_not_grow_with_waiting_asyncio_tasks(branches):
     @workflow(name="lives.branches")

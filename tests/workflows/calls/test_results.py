@@ -49,6 +49,7 @@ VALUES = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("value", VALUES, ids=ascii)
 def test_a_value_is_unchanged_after_being_passed_to_a_workflow_and_returned(drain, value):
     run = echo.enqueue(value)
@@ -59,6 +60,7 @@ def test_a_value_is_unchanged_after_being_passed_to_a_workflow_and_returned(drai
     assert repr(result) == repr(value)
 
 
+@pytest.mark.slow
 def test_large_results_of_many_children_are_not_recorded_in_one_statement(drain):
     """A server hangs up on a statement that is too long, which looks like an outage, time and again."""
 

@@ -68,6 +68,7 @@ def test_read_stream_stops_after_the_last_value_if_the_writing_run_was_cancelled
     assert list(read_stream(run.id, "log")) == ["first", None]
 
 
+@pytest.mark.slow
 def test_a_stream_longer_than_one_batch_is_read_in_order(drain):
     @workflow(name="floods")
     def floods():

@@ -81,6 +81,7 @@ async def gathered(branches):
     return list(await asyncio.gather(*branches))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("together", [gathered, in_a_group, as_they_end])
 @pytest.mark.parametrize("order", sorted(set(permutations("aabb"))), ids="".join)
 def test_a_replay_gives_each_branch_its_own_results_whatever_their_original_order(die_once, together, order):

@@ -50,6 +50,7 @@ def test_a_limit_key_can_be_set_for_a_single_step_call(drain):
     assert (run.status, len(run.steps())) == ("WAITING", 2)
 
 
+@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_soft_timeout_can_raise_a_custom_exception_class():
     assert nap.using(isolated=True, soft_timeout=0.2, soft_timeout_error=ZeroDivisionError)() == "interrupted"
