@@ -89,10 +89,6 @@ class Reporter:
         return self._wake is None or os.getpid() != self._pid
 
     @property
-    def has_queries(self) -> bool:
-        return bool(self._queries)
-
-    @property
     def due_in(self) -> float:
         """Seconds until `write()` has something to do."""
         if self._queries:

@@ -8,17 +8,16 @@ import pytest
 
 from django_durable import Status
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
 from django_durable.signals import transition
 from django_durable.worker.pool.slots import MAX_WAIT_FOR_SLOT, STALLED
-from django_durable.worker.services.loop import FREE_SLOT_DIVISOR, GATHER, WorkerLoop
+from django_durable.worker.services.loop import WorkerLoop
 from tests.support.still_clock import StillClock
-from tests.support.worker_jobs import claim_ready, submit
+from tests.support.worker_jobs import claim_ready
 from tests.worker.test_poller import POLLING, Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
-SLOTS = 2 * FREE_SLOT_DIVISOR
+SLOTS = 10
 
 
 @pytest.fixture(autouse=True)
@@ -52,17 +51,8 @@ def full() -> Full:
     return Full()
 
 
-def test_the_worker_briefly_delays_writing_a_result_in_order_to_batch_it_with_others(
-    full, django_assert_num_queries
-):
+def test_one_query_writes_a_result_and_claims_the_next_run(full, django_assert_num_queries):
     full.end(1)
-    with django_assert_num_queries(0):
-        assert full.tick() == GATHER
-
-
-def test_one_query_writes_a_buffered_result_and_claims_the_next_run(full, django_assert_num_queries):
-    full.end(1)
-    full.tick()
     with django_assert_num_queries(1):
         assert full.tick() == pytest.approx(1.0, rel=0.05)  # the time of the next poll
     assert len(full.taken) == SLOTS
@@ -70,20 +60,9 @@ def test_one_query_writes_a_buffered_result_and_claims_the_next_run(full, django
     assert WorkflowStatus.objects.filter(status=Status.PENDING).count() == SLOTS
 
 
-def test_buffered_outcomes_are_written_early_once_enough_runs_have_ended(full):
-    full.end(1)
-    full.tick()
+def test_the_worker_is_woken_once_for_the_results_that_arrive_before_its_next_round(full):
     full.wakes = 0
-    full.end(1)
-    assert full.wakes == 1
-
-
-def test_buffered_outcomes_are_written_early_when_a_step_submits_its_checkpoint(full):
-    full.end(1)
-    full.tick()
-    full.wakes = 0
-    run = full.pool.owned[-1]
-    submit(full.writer, Checkpoint(run.id, run.token, 1, "step", "1", None, "json"))
+    full.end(2)
     assert full.wakes == 1
 
 
@@ -91,7 +70,7 @@ def ahead(full: Full, monkeypatch, clock) -> None:
     """Let runs end fast enough, twice in a row, for more to be claimed than there are slots."""
     monkeypatch.setattr("django_durable.worker.pool.slots.BATCH", 100.0)
     for _ in range(3):
-        full.end(FREE_SLOT_DIVISOR)
+        full.end(SLOTS // 2)
         clock.now += 0.15
         full.tick()
 
@@ -114,7 +93,7 @@ def test_runs_are_claimed_ahead_from_a_fair_queue_until_it_gets_a_limit(monkeypa
     while full.pool.unstarted:
         full.end(1)
     for _ in range(3):
-        full.end(FREE_SLOT_DIVISOR)
+        full.end(SLOTS // 2)
         full.tick()
         full.tick()
     assert len(full.taken) == SLOTS
@@ -184,14 +163,3 @@ def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_ba
     full.poller.notify()
     full.tick()
     assert full.poller.choose_claim(SLOTS).state.queue.name == "other"
-
-
-def test_the_worker_skips_the_batching_delay_when_the_queue_is_empty():
-    watch = Watch(slots=SLOTS)
-    loop = WorkerLoop(watch.pool.writer, watch.poller, watch.pool)
-    ready(SLOTS - 1)
-    assert loop.tick() != GATHER
-    ready(1)
-    watch.poller.notify()
-    loop.tick()
-    assert len(watch.taken) == SLOTS

@@ -228,17 +228,6 @@ class Slots:
     def has_only_async_runs(self, queue: str) -> bool:
         return all(self._predict_kinds(queue))
 
-    def has_few_slots(self, divisor: int) -> bool:
-        """Return whether the worker is nearly full, with fewer than one in every `divisor` slots free."""
-        count = self.active.in_state
-        # Consider only the kinds of slots that are in use, sync or async.
-        kinds = []
-        if count["async"] or count["async ended"]:
-            kinds.append(self.free_async_slots < self.async_slots // divisor)
-        if count["sync"]:
-            kinds.append(self.free_slots < self.sync_slots // divisor)
-        return bool(kinds) and all(kinds)
-
     def start(self, runs: list[Run], max_waiting: int = 0) -> None:
         """Start executing newly claimed runs, and requeue those that the worker has no room for."""
         # Up to `max_waiting` sync runs may wait for a slot.
@@ -516,11 +505,6 @@ class ClaimAhead:
     def has_runs(self) -> bool:
         """Whether runs that were claimed ahead may still be waiting for a slot."""
         return self.claimed_at != math.inf
-
-    @property
-    def keeps_slots_busy(self) -> bool:
-        """Whether enough claimed runs are waiting for slots that the next claim isn't urgent."""
-        return self.has_runs and self.slots.unstarted > self.throughput.per_second * BATCH
 
     def release_stalled(self, now: float) -> float:
         """Requeue the claimed runs that are still waiting for a slot, if slots aren't becoming free in time.

@@ -4,9 +4,8 @@
 until it is woken, and calls it again.
 
 One batch of runs executes while the results of the previous batch are written. When the queues have a
-backlog, the loop doesn't write each result at once. It collects results briefly, and commits them in one
-transaction with the next claim. If runs take only milliseconds, the worker also claims more runs than it has
-free slots, so that no slot is idle.
+backlog, the results are committed in one transaction with the next claim. If runs take only milliseconds, the
+worker also claims more runs than it has free slots, so that no slot is idle.
 """
 
 from __future__ import annotations
@@ -21,10 +20,6 @@ from django_durable.worker.services.base import Service
 from django_durable.worker.services.poller import CommittedClaim, Poller
 from django_durable.worker.services.writer import ResultWriter
 
-OUTCOME_INTERVAL = 0.025  # seconds for which a busy worker may collect outcomes
-GATHER = 0.005  # seconds to wait for more results, as a batch costs little more to write than one result
-FREE_SLOT_DIVISOR = 5  # Stop gathering results once one slot in this many is free.
-
 
 class WorkerLoop(Service):
     """Writes the results of all of a worker's runs, and claims its next runs."""
@@ -37,7 +32,6 @@ class WorkerLoop(Service):
         self.slots = slots
         self._claim_ahead = ClaimAhead(slots)
         self._last_batch_claim: BatchClaim | None = None
-        self._is_gathering = False
         self._is_tick_requested = False  # by another thread, since the last tick began
 
     def tick(self) -> float:
@@ -46,12 +40,6 @@ class WorkerLoop(Service):
         Return the seconds that `ServiceThread` waits before it repeats the round, unless it is woken earlier.
         """
         self._is_tick_requested = False
-
-        # Let more results gather, but never twice in a row.
-        if not self._is_gathering and self._may_gather:
-            self._is_gathering = True
-            return OUTCOME_INTERVAL if self._claim_ahead.keeps_slots_busy else GATHER
-        self._is_gathering = False
 
         # Write the results. If a queue is known to have work, the same transaction claims from it.
         has_filled_slots = False
@@ -77,28 +65,9 @@ class WorkerLoop(Service):
     def finish(self) -> None:
         self.writer.finish()
 
-    @property
-    def _may_gather(self) -> bool:
-        """Whether to put off writing results, in order to collect a larger batch.
-
-        That requires that the slots have enough work, and that no run is waiting for a write to commit.
-        """
-        if self.writer.is_waited_for:
-            return False
-        if self._claim_ahead.keeps_slots_busy:
-            return True
-        if self.slots.unstarted and self._claim_ahead.count:
-            # Under a limit, these quick runs were only just claimed. If their results were written apart from
-            # the earlier ones, each claim from now on would get only a part of the limit's capacity.
-            return not self._claim_ahead.has_runs and self.poller.is_limited
-        return self.slots.has_few_slots(FREE_SLOT_DIVISOR) and self.poller.has_backlog
-
     def request_tick(self) -> None:
-        """Wake the worker's loop, so that it writes results and claims runs now.
-
-        Do nothing if it has already been woken, or if it is waiting to collect a larger batch of results.
-        """
-        if self._is_tick_requested or (self._is_gathering and self._may_gather):
+        """Wake the worker's loop, so that it writes results and claims runs now."""
+        if self._is_tick_requested:
             return
         self._is_tick_requested = True
         self.wake()

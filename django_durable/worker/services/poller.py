@@ -290,11 +290,6 @@ class Poller:
         return any(self.slots.capacity(state.queue.name) > 0 for state in self._backlogged)
 
     @property
-    def is_limited(self) -> bool:
-        """Whether a concurrency or rate limit is keeping the runs of any queue from starting."""
-        return any(state.readiness.is_limited for state in self.timing.queues.values())
-
-    @property
     def has_several_backlogs(self) -> bool:
         return len(self._backlogged) > 1
 

@@ -65,10 +65,9 @@ class ResultWriter(Writer, Service):
         wake: Callable[[], None] = lambda: None,
         expect_work: Callable[[str, int], None] | None = None,
     ) -> None:
-        super().__init__(using, self._wake_for_report)
+        super().__init__(using, lambda: self.wake())
         self.wake = wake
         self.expect_work = expect_work
-        self.is_waited_for = False  # whether a workflow function may be waiting for one of the writes
         self._queue: deque[Receipt] = deque()
         self._batch: list[Receipt] = []
         self._postponed: dict[Fence, Postponed] = {}
@@ -86,14 +85,7 @@ class ResultWriter(Writer, Service):
                 receipt.finish(error=Superseded(receipt.fence))
         elif receipts:
             self._queue.extend(receipts)
-            if receipts[0].is_awaited or not receipts[0].is_last:
-                self.is_waited_for = True
             self.wake()
-
-    def _wake_for_report(self) -> None:
-        if self.reporter.has_queries:
-            self.is_waited_for = True
-        self.wake()
 
     def exit_if_forked(self) -> None:
         if os.getpid() != self._pid:
@@ -126,7 +118,6 @@ class ResultWriter(Writer, Service):
         If given, the function `send` executes the last batch, and may claim runs in the same transaction.
         """
         self._is_closed = False
-        self.is_waited_for = False
         self._flush(send)
 
     def give_up_at(self, instant: float) -> None:
