@@ -42,7 +42,7 @@ from django_durable.workflows.current_run import (
 )
 from django_durable.workflows.processes.fork_server import is_supported as can_fork
 from django_durable.workflows.processes.process import (
-    create_loan,
+    create_task_slot,
     is_task_process,
     is_terminated,
     pausing_timeouts,
@@ -80,7 +80,7 @@ __all__ = [
     "can_fork",
     "clock",
     "close_spare_connections",
-    "create_loan",
+    "create_task_slot",
     "decode_call",
     "default_locale",
     "discard_connection",

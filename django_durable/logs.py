@@ -114,12 +114,10 @@ def _is_console(handler: logging.Handler) -> bool:
 
 def _is_not_shown_by_django(record: logging.LogRecord) -> bool:
     """Filter out the records that Django's own console handler already prints when DEBUG is on."""
-    from django_durable.workflows.processes.process_logs import apply_filters
-
     if record.name.partition(".")[0] != "django":
         return True
     handlers = logging.getLogger("django").handlers
-    return not any(_is_console(each) and apply_filters(each, record) for each in handlers)
+    return not any(_is_console(each) and each.filter(record) for each in handlers)
 
 
 def connect() -> Callable[[], None]:

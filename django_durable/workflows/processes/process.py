@@ -148,7 +148,7 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
     server.shut_down()
 
 
-def create_loan() -> locks.Slot:
+def create_task_slot() -> locks.Slot:
     """Return the `Slot` that the current run can give up while it waits for a task, in any process."""
     worker = _worker_link.get()
     if worker is None or not worker.is_in_main_thread:
@@ -283,7 +283,7 @@ class CallServer:
     def _create_slot(self, reason: locks.Reason, keeps_process: bool) -> locks.Slot:
         if reason is locks.Reason.LOCK:
             return RemoteSlot(self._worker, reason)
-        return locks.Slot()  # Only the call's own code lends the slot to a task, with `create_loan()`.
+        return locks.Slot()  # Only the call's own code lends the slot to a task, with `create_task_slot()`.
 
     def _execute(self, call: IsolatedCall, references: list[Reference], started: float) -> bytes:
         """Call the isolated step or task, and return the encoded message that reports its value or error.

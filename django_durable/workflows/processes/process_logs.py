@@ -110,10 +110,10 @@ class LogSender:
         """Divert the output of all current handlers to the worker."""
         for owner in compat.get_loggers():
             for handler in owner.handlers.copy():
-                if type(handler).handle is not logging.Handler.handle:
-                    owner.removeHandler(handler)  # It may do anything, so the worker's copy does it all.
-                else:
+                if getattr(handler.handle, "__func__", None) is logging.Handler.handle:
                     handler.handle = Diversion(self, handler)  # type: ignore[method-assign]
+                elif not isinstance(handler.handle, Diversion):
+                    owner.removeHandler(handler)  # It may do anything, so the worker's copy does it all.
             if owner is logging.root or not owner.propagate:
                 owner.addHandler(ForwardingHandler(self, owner))
         self.record_keys()

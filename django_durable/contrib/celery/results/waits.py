@@ -69,7 +69,7 @@ class ResultWait:
         self._deadline = self._began + (math.inf if timeout is None else timeout)
         self._on_interval = on_interval
         self._is_in_transaction = has_atomic_block()
-        self._slot = integration.create_loan()
+        self._slot = integration.create_task_slot()
         self._lenders = 0  # how many of the worker's runs have lent their slots; 0 unless this one has
 
     def __enter__(self) -> Self:
