@@ -85,7 +85,7 @@ class Execution:
     ) -> None:
         self.run = run
         self.fence = run.fence
-        self.history = history if run.has_history else {}  # None if it hasn't been read yet
+        self.history = history  # None unless it was read together with the claim
         self.due = None  # the run's deadline on this process's monotonic clock
         if run.deadline_us is not None:
             self.due = time.monotonic() + (run.deadline_us - run.started_us) / 1_000_000
@@ -299,7 +299,10 @@ class Runner:
         blocking = in_thread if is_async else _on_this_thread
         read = partial(self._read, run, with_topics=is_async)
         retries = UserCodeRetryState(self.using, f"run {run.name} {run.id}")
-        history, topics = await blocking(partial(read, execution.history)) if run.has_history else ({}, None)
+        history: History = {}
+        topics = None
+        if run.has_history:
+            history, topics = await blocking(partial(read, execution.history))
         while not execution.is_stopped:
             context = execution.begin_body(history, self.host, is_async=is_async)
             context.mailbox.topics = topics
@@ -320,12 +323,11 @@ class Runner:
             try:
                 if isinstance(error, Suspended) and context.branches.has_other_timers:
                     raise OwnLoopNeeded
-                if is_async and (
-                    error is not None or not serializer.is_plain(value, context.run.serialization)
-                ):
-                    outcome = await in_thread(partial(conclude, body, value, error, retries))
-                else:
+                tag = context.run.serialization
+                if not is_async or (error is None and serializer.is_plain(value, tag)):
                     outcome = conclude(body, value, error, retries)
+                else:
+                    outcome = await in_thread(partial(conclude, body, value, error, retries))
             finally:
                 del error  # Break the reference cycle between this frame and the traceback.
             if outcome is not None:

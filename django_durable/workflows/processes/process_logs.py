@@ -161,7 +161,7 @@ class Diversion:
 
     def __call__(self, record: logging.LogRecord) -> bool:
         try:
-            accepted = apply_filters(self._handler, record)
+            accepted = _apply_filters(self._handler, record)
             if accepted:
                 self._sender.send(accepted, handler=self.keys, text=self._format(accepted))
         except Exception:
@@ -179,7 +179,7 @@ class Diversion:
         return text if isinstance(text, str) else None
 
 
-def apply_filters(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord | None:
+def _apply_filters(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord | None:
     """Return the record as the handler's filters leave it, or None if they reject it."""
     result: object = handler.filter(record)
     if isinstance(result, logging.LogRecord):  # Since Python 3.12, a filter can replace the record.

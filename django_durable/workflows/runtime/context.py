@@ -110,13 +110,16 @@ class WorkflowContext:
         self._connection: BaseDatabaseWrapper | None = None  # that of a sync function's thread
 
         # What each kind of call remembers
-        self.awaited = AwaitedRuns()
         self.mailbox = Mailbox()
         self.throttles = Throttles()
         self.limit_waits: dict[str, WaitingCalls] = {}  # by limit key
         self.task_enqueues: TaskEnqueues | None = None  # None until a Django task enqueues a run
 
-    # The parts that match calls with the history are created on first use, because many runs need none.
+    # The larger parts are created on first use, because many runs need none of them.
+
+    @cached_property
+    def awaited(self) -> AwaitedRuns:
+        return AwaitedRuns()
 
     @cached_property
     def numbering(self) -> CompatibleNumbering:
