@@ -18,9 +18,6 @@ from typing import Any, TypeVar
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_priority
 from django_durable.database import routing
-from django_durable.diagnostics import waiting
-from django_durable.diagnostics.reasons import Cause, Reason
-from django_durable.diagnostics.stats import QueueAtWork, queues_at_work
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.inspection import dry_run
@@ -32,6 +29,9 @@ from django_durable.models.pause import add_pause, check_names, remove_pause
 from django_durable.models.queue import QueueQuerySet
 from django_durable.runs import commands
 from django_durable.runs.enqueue import attributes_text
+from django_durable.runs.reasons import waiting
+from django_durable.runs.reasons.causes import Cause, Reason
+from django_durable.runs.stats import QueueAtWork, queues_at_work
 from django_durable.workflows.calls import base as calls
 from django_durable.workflows.calls.events import read_events
 from django_durable.workflows.calls.handle import (

@@ -24,8 +24,8 @@ from django_durable.database.retry import (
 )
 from django_durable.database.statements import fetch, text_array
 from django_durable.database.tenants import bind_request_tenants
-from django_durable.diagnostics.arguments import HIDDEN, redact_arguments
 from django_durable.discovery import task_modules
+from django_durable.inspection.arguments import HIDDEN, redact_arguments
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.registry import Isolation

@@ -19,12 +19,12 @@ from prometheus_client.registry import Collector
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
 from django_durable.database import routing
 from django_durable.database.statements import aware
-from django_durable.diagnostics.stats import MAX_COUNTED, count_unfinished, queues_at_work
 from django_durable.instrumentation import Span, subscribe
 from django_durable.models import Executor, Limit, WorkflowStatus
 from django_durable.models.limit import count_pattern_usage
 from django_durable.models.pause import read_pauses
 from django_durable.models.schedule import Schedule
+from django_durable.runs.stats import MAX_COUNTED, count_unfinished, queues_at_work
 
 MAX_LIMITS = 1000  # A limit key per customer would otherwise create too many time series.
 SECONDS = (0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300, 1800, 3600)

@@ -8,19 +8,23 @@ from importlib.abc import Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec
 from types import ModuleType
 
-FOLDERS = {f"django_durable.{name}" for name in ("core.payloads", "engine", "engine.execution")}
+FOLDERS = {
+    f"django_durable.{name}" for name in ("core.payloads", "diagnostics", "engine", "engine.execution")
+}
 MODULES = {
     "django_durable.claimed_run": "django_durable.core.run",
-    "django_durable.claims.reason_types": "django_durable.diagnostics.reasons",
-    "django_durable.claims.waiting_reasons": "django_durable.diagnostics.reasons",
+    "django_durable.claims.reason_types": "django_durable.runs.reasons.causes",
+    "django_durable.claims.waiting_reasons": "django_durable.runs.reasons.causes",
     "django_durable.contrib.celery.backend": "django_durable.contrib.celery.results.backend",
     "django_durable.core.payloads.codecs": "django_durable.payloads.supported_types",
     "django_durable.core.payloads.serialization": "django_durable.payloads.serializer",
+    "django_durable.diagnostics.reasons": "django_durable.runs.reasons.causes",
+    "django_durable.diagnostics.stats": "django_durable.runs.stats",
     "django_durable.engine.declared": "django_durable.registry",
     "django_durable.engine.execution.replay": "django_durable.inspection.dry_run",
     "django_durable.engine.execution.step_context": "django_durable.workflows.runtime.context",
     "django_durable.engine.listing": "django_durable.inspection.filters",
-    "django_durable.find_queues": "django_durable.diagnostics.stats",
+    "django_durable.find_queues": "django_durable.runs.stats",
     "django_durable.find_runs": "django_durable.inspection.filters",
     "django_durable.options": "django_durable.core.options",
     "django_durable.statuses": "django_durable.core.states",

@@ -80,7 +80,7 @@ SLOW = (
     "admin/test_permissions.py",
     "claims/test_claim_numbers.py",
     "claims/test_cursors.py",
-    "diagnostics/test_waiting_oracle.py",
+    "runs/reasons/test_waiting_oracle.py",
     "fuzz/",
     "inspection/test_dry_run.py",
     "payloads/test_values_in_calls.py",

@@ -18,6 +18,8 @@ FORMER = [
     ("django_durable.claims.waiting_reasons", "Reason"),
     ("django_durable.core.payloads.codecs", "register_codec"),
     ("django_durable.core.payloads.serialization", "json_serializer"),
+    ("django_durable.diagnostics.reasons", "Reason"),
+    ("django_durable.diagnostics.stats", "QueueAtWork"),
     ("django_durable.engine.declared", "workflows"),
     ("django_durable.engine.execution.replay", "Replay"),
     ("django_durable.engine.execution.step_context", "StepContext"),

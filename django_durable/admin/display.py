@@ -29,11 +29,11 @@ from django_durable.core.durations import in_whole_units, in_words, looks_like_d
 from django_durable.core.states import FINAL, PARKED, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
-from django_durable.diagnostics.reasons import PAUSES, Cause, Reason, format_time, get_label
-from django_durable.diagnostics.stats import Tally
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
+from django_durable.runs.reasons.causes import PAUSES, Cause, Reason, format_time, get_label
+from django_durable.runs.stats import Tally
 
 if TYPE_CHECKING:
     from django_durable.runs.refusals import RunFacts
@@ -424,7 +424,7 @@ class ReasonsOnPage:
 
 def explain(runs: Sequence[Any], using: str) -> None:
     """Find out why each run is waiting, and store the answer in its `reasons` attribute."""
-    from django_durable.diagnostics.waiting import reasons_in_brief
+    from django_durable.runs.reasons.waiting import reasons_in_brief
 
     found = reasons_in_brief([run.pk for run in runs if run.status not in FINAL], using)
     for run in runs:

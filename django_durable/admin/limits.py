@@ -22,8 +22,6 @@ from django_durable.admin.base import DurableAdmin, log, may, require
 from django_durable.admin.display import NOTHING, LengthField, LinkedCount, Links, back, chip
 from django_durable.core.states import Status
 from django_durable.database import statements
-from django_durable.diagnostics.reasons import format_rate, format_time
-from django_durable.diagnostics.stats import Tally
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit, InvalidOption
 from django_durable.models import Limit
 from django_durable.models.limit import (
@@ -34,6 +32,8 @@ from django_durable.models.limit import (
     read_limits,
 )
 from django_durable.registry import workflows
+from django_durable.runs.reasons.causes import format_rate, format_time
+from django_durable.runs.stats import Tally
 
 MAX_QUEUED = 100_000  # At most this many queued runs are read to count the backlog of each limit key.
 

@@ -34,8 +34,11 @@ from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab,
 from django_durable.admin.runs.filters import SPANS, STATUS_NAMES, ChosenRuns
 from django_durable.core.states import BACKLOG, IN_FLIGHT, Status
 from django_durable.database import routing, statements
-from django_durable.diagnostics.reasons import Cause, Reason, format_error_type
-from django_durable.diagnostics.stats import (
+from django_durable.health.survey import LOST_WORKER, Problem, Survey
+from django_durable.models import WorkflowStatus
+from django_durable.runs.reasons.causes import Cause, Reason, format_error_type
+from django_durable.runs.refusals import Refusal, find_refusals
+from django_durable.runs.stats import (
     FailureGroup,
     FailureSummary,
     QueueAtWork,
@@ -43,9 +46,6 @@ from django_durable.diagnostics.stats import (
     queues_at_work,
     recent_failures,
 )
-from django_durable.health.survey import LOST_WORKER, Problem, Survey
-from django_durable.models import WorkflowStatus
-from django_durable.runs.refusals import Refusal, find_refusals
 
 MAX_QUEUES = 100
 MAX_GROUPS = 12  # groups of failures shown

@@ -15,11 +15,11 @@ from django_durable import control, discovery
 from django_durable.admin.base import log_once, require
 from django_durable.admin.display import Links, ReasonsOnPage, back
 from django_durable.database import routing
-from django_durable.diagnostics.waiting import explain_pause
 from django_durable.exceptions import InvalidIdentifier, UnknownWorkflow
 from django_durable.models import WorkflowStatus
 from django_durable.models.pause import read_pauses
 from django_durable.registry import task_paths, workflows
+from django_durable.runs.reasons.waiting import explain_pause
 
 BUILT_IN = ("celery.", "django_durable.")  # the prefixes of the names that the project didn't declare
 

@@ -29,10 +29,10 @@ from django_durable.admin.display import (
 )
 from django_durable.core.states import BACKLOG, Status
 from django_durable.database import routing
-from django_durable.diagnostics.reasons import AbleWorkers, format_rate
-from django_durable.diagnostics.stats import Tally, queues_at_work
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.planner.limits import COUNTS, PERIODS
+from django_durable.runs.reasons.causes import AbleWorkers, format_rate
+from django_durable.runs.stats import Tally, queues_at_work
 
 PARTITION_LIMITS = [name for name in COUNTS if name.startswith("partition_")]
 QUEUE_LIMITS = [name for name in COUNTS if name not in PARTITION_LIMITS]
@@ -150,7 +150,7 @@ class QueueAdmin(DurableAdmin):
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
         """Explain, above the form, why the queue's first run does not start."""
-        from django_durable.diagnostics.waiting import count_stranded_runs, why_queue_waits
+        from django_durable.runs.reasons.waiting import count_stranded_runs, why_queue_waits
 
         queue = kwargs.get("obj")
         if queue is not None and may(request, "view_workflowstatus"):

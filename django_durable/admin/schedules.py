@@ -27,13 +27,13 @@ from django_durable.admin.base import DurableAdmin, log, may, require
 from django_durable.admin.display import NOTHING, Links, ago, chip, moment, run_chip
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
-from django_durable.diagnostics.arguments import is_redacted
-from django_durable.diagnostics.payloads import Payload, check_edited
-from django_durable.diagnostics.stats import select_last_outcome
 from django_durable.exceptions import DurableError
+from django_durable.inspection.arguments import is_redacted
+from django_durable.inspection.payloads import Payload, check_edited
 from django_durable.models import WorkflowStatus
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
+from django_durable.runs.stats import select_last_outcome
 
 if TYPE_CHECKING:
     Form = forms.ModelForm[Schedule]

@@ -102,7 +102,7 @@ class ExecutorAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("state"))
     def state(self, executor: Any) -> SafeString:
-        from django_durable.diagnostics.waiting import has_missed_heartbeats
+        from django_durable.runs.reasons.waiting import has_missed_heartbeats
 
         if executor.lease_expires_at <= executor.clock:
             return chip(gettext("Lost"), "bad")

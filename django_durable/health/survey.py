@@ -35,9 +35,24 @@ from django_durable.core.states import (
 )
 from django_durable.database import statements
 from django_durable.database.statements import aware
-from django_durable.diagnostics.invariants import unrecovered_runs, violations
-from django_durable.diagnostics.reasons import PAUSES, AbleWorkers, Cause, Reason
-from django_durable.diagnostics.stats import (
+from django_durable.database.triggers import explain_missing_triggers
+from django_durable.exceptions import InvalidOption
+from django_durable.health.invariants import unrecovered_runs, violations
+from django_durable.models import Executor, StepOutput, WorkflowStatus
+from django_durable.models.executor import OBSTACLES, STUCK_RUNS
+from django_durable.models.pause import WorkflowPause, list_paused_names, read_pauses
+from django_durable.models.queue import HELD_UNTIL
+from django_durable.models.repair import find_lagging_sequences, list_worker_databases
+from django_durable.models.schedule import Schedule
+from django_durable.runs.reasons.causes import PAUSES, AbleWorkers, Cause, Reason
+from django_durable.runs.reasons.suspects import find_suspects
+from django_durable.runs.reasons.waiting import (
+    describe_still_running,
+    explain_pause,
+    reasons_in_brief,
+    why_queue_waits,
+)
+from django_durable.runs.stats import (
     MAX_EXPLAINED,
     MAX_QUEUES,
     QueueAtWork,
@@ -49,21 +64,6 @@ from django_durable.diagnostics.stats import (
     queues_at_work,
     read_queues,
 )
-from django_durable.diagnostics.suspects import find_suspects
-from django_durable.diagnostics.triggers import explain_missing_triggers
-from django_durable.diagnostics.waiting import (
-    describe_still_running,
-    explain_pause,
-    reasons_in_brief,
-    why_queue_waits,
-)
-from django_durable.exceptions import InvalidOption
-from django_durable.models import Executor, StepOutput, WorkflowStatus
-from django_durable.models.executor import OBSTACLES, STUCK_RUNS
-from django_durable.models.pause import WorkflowPause, list_paused_names, read_pauses
-from django_durable.models.queue import HELD_UNTIL
-from django_durable.models.repair import find_lagging_sequences, list_worker_databases
-from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
 
 MAX_AGE = timedelta(minutes=15)  # the default for how long a run may wait for a worker

@@ -20,7 +20,6 @@ from django_durable.core.options import Options
 from django_durable.core.states import ALL_STATUSES, RETRYING, find_status
 from django_durable.core.validators import check_aware_datetime, check_boolean, check_integer, invalid
 from django_durable.database import statements
-from django_durable.diagnostics.stats import has_status
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
 from django_durable.inspection.search import has_attributes, has_error, matches_search, with_kind
@@ -29,6 +28,7 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.redaction import redacts
 from django_durable.payloads.row_keys import Rows, build_row_keys
 from django_durable.runs.refusals import STAND_IN
+from django_durable.runs.stats import has_status
 from django_durable.workflows.calls.handle import AnyRun, get_run_ids, to_list
 
 HEAVY = ("input", "output", "error", "headers")

@@ -46,12 +46,12 @@ from django_durable.core.record_names import (
 )
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import aware
-from django_durable.diagnostics.payloads import Payload
-from django_durable.diagnostics.waiting import has_missed_heartbeats
+from django_durable.inspection.payloads import Payload
 from django_durable.models import Executor, Message
 from django_durable.models.history import Event, StepOutput
 from django_durable.payloads.serializer import convert_to_json
 from django_durable.runs.checkpoints import Cursor
+from django_durable.runs.reasons.waiting import has_missed_heartbeats
 from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.replay import legacy, numbering
 

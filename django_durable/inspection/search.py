@@ -22,15 +22,15 @@ from django_durable.core.adapters import adapters
 from django_durable.core.options import Options
 from django_durable.core.states import RETRYING, Status
 from django_durable.database.statements import LAST_LETTER
-from django_durable.diagnostics.arguments import list_parameters, name_positions
-from django_durable.diagnostics.reasons import format_error_type
-from django_durable.diagnostics.stats import IsRetryingStep, has_status
 from django_durable.exceptions import InvalidOption
+from django_durable.inspection.arguments import list_parameters, name_positions
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.about import is_about
 from django_durable.models.fields import ErrorCause, ErrorType
 from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.row_keys import build_row_keys
+from django_durable.runs.reasons.causes import format_error_type
+from django_durable.runs.stats import IsRetryingStep, has_status
 
 MAX_QUEUES = 1000  # queues in which a deduplication id is searched
 INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order

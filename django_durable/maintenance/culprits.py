@@ -21,8 +21,8 @@ from django_durable.core.run import microseconds
 from django_durable.core.states import Status
 from django_durable.database import statements
 from django_durable.database.statements import aware
-from django_durable.diagnostics.suspects import select_suspects
 from django_durable.models import Executor, StepOutput, WorkflowStatus
+from django_durable.runs.reasons.suspects import select_suspects
 
 MAX_BYSTANDERS = 100  # how many of the other runs of a crash are remembered
 FRESH_STARTS = ("park", "resume", "retry", "rewind")  # events after which earlier evidence is void

@@ -18,7 +18,6 @@ from django.utils.dateparse import parse_datetime, parse_time
 from django_durable.core.durations import in_whole_units, looks_like_duration, read
 from django_durable.core.states import sources
 from django_durable.database.statements import aware, is_storable
-from django_durable.diagnostics.reasons import format_error_type
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.inspection.filters import Filters, build_queryset, list_status_names, parse_status
@@ -26,6 +25,7 @@ from django_durable.inspection.search import has_attributes
 from django_durable.models import WorkflowStatus
 from django_durable.registry import workflows
 from django_durable.runs.commands import check_step, preview
+from django_durable.runs.reasons.causes import format_error_type
 from django_durable.runs.refusals import Refusal
 from django_durable.workflows.calls.base import by_database
 from django_durable.workflows.calls.handle import get_addresses

@@ -14,18 +14,6 @@ from django_durable.core.record_names import CURSOR, GIVEN_UP, RETRIES, WAITS
 from django_durable.core.states import LABELS, PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
-from django_durable.diagnostics.payloads import Payload, Retries, parse_retries
-from django_durable.diagnostics.reasons import (
-    AbleWorkers,
-    Reason,
-    describe_cancellation,
-    describe_crashes,
-    format_error_type,
-    get_label,
-    has_timed_out,
-)
-from django_durable.diagnostics.stats import QueueAtWork
-from django_durable.diagnostics.suspects import count_suspected_crashes
 from django_durable.inspection.history import (
     LAST_STEP,
     History,
@@ -36,6 +24,7 @@ from django_durable.inspection.history import (
     round_wait,
     to_utc,
 )
+from django_durable.inspection.payloads import Payload, Retries, parse_retries
 from django_durable.management.arguments import format_age, format_instant
 from django_durable.management.output import (
     pluralize,
@@ -49,6 +38,17 @@ from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.checkpoints import Cursor
 from django_durable.runs.commands import list_follow_ups
 from django_durable.runs.headers import read_keep, read_row_keys
+from django_durable.runs.reasons.causes import (
+    AbleWorkers,
+    Reason,
+    describe_cancellation,
+    describe_crashes,
+    format_error_type,
+    get_label,
+    has_timed_out,
+)
+from django_durable.runs.reasons.suspects import count_suspected_crashes
+from django_durable.runs.stats import QueueAtWork
 
 PAYLOAD_CHARACTERS = 300  # characters shown of the input and the output
 MAX_STEPS = 50

@@ -14,9 +14,9 @@ from django_durable.core.states import Status
 from django_durable.core.validators import check_duration
 from django_durable.database import routing, statements
 from django_durable.database.statements import aware
-from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.models import WorkflowStatus
 from django_durable.models.queue import HELD_UNTIL
+from django_durable.runs.reasons.waiting import reasons_in_brief
 from django_durable.workflows.runtime.driver import call_hooks
 
 TIMED_RECORDS = [SLEEP, *TIMERS]

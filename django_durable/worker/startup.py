@@ -21,7 +21,7 @@ from django_durable.database import statements
 from django_durable.database.connections import try_connecting
 from django_durable.database.errors import ErrorKind, classify_error, is_misconfigured
 from django_durable.database.prepared import is_behind_pooler
-from django_durable.diagnostics.triggers import require_triggers
+from django_durable.database.triggers import require_triggers
 from django_durable.exceptions.messages import first_line
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.repair import repair_worker_databases

@@ -32,12 +32,12 @@ from django_durable.core.run import (
 from django_durable.core.validators import check_duration
 from django_durable.database.locks import retry_while_locked
 from django_durable.database.retry import UserCodeRetryState, retry_on_outage, transaction
-from django_durable.diagnostics.starvation import warn_about_starvation
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
 from django_durable.payloads.classes import type_name
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.commands import reset_failed_steps
+from django_durable.runs.reasons.starvation import warn_about_starvation
 from django_durable.runs.writes import Change, ChildrenRejected, Deferral, Ending, Evidence
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.enqueues import mark_suspended

@@ -10,7 +10,7 @@ from django.core.management import CommandError, call_command
 from django.urls import reverse
 
 from django_durable import logs, step, workflow
-from django_durable.diagnostics import payloads
+from django_durable.inspection import payloads
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.testing import drain
 from tests.support.declarations import undeclare

@@ -12,7 +12,7 @@ from django.db import connection, transaction
 from django.db.models import F
 
 from django_durable import Status, control, workflow
-from django_durable.diagnostics.invariants import violations
+from django_durable.health.invariants import violations
 from django_durable.maintenance.timers import enqueue_delayed
 from django_durable.maintenance.turns import pass_turns
 from django_durable.models import Queue, Turn, WorkflowStatus

@@ -15,8 +15,8 @@ from django.core.management import call_command
 from django.db import connection
 
 from django_durable import control, get_event, read_stream, retrieve, schedules, send
-from django_durable.diagnostics.invariants import violations
 from django_durable.exceptions import TransitionRefused, WorkflowCancelled, WorkflowParked
+from django_durable.health.invariants import violations
 from django_durable.models import Limit, Queue, Schedule
 from django_durable.registry import workflows
 from django_durable.schedules.declare import declared

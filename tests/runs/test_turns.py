@@ -10,8 +10,8 @@ import pytest
 from django.db import connection
 
 from django_durable import Status, control, gather, health, recv, send, sleep, sql, step, wait_first, workflow
-from django_durable.diagnostics.invariants import violations
 from django_durable.exceptions import Deduplicated, InvalidOption, WorkflowCancelled
+from django_durable.health.invariants import violations
 from django_durable.maintenance.timers import enqueue_delayed
 from django_durable.maintenance.turns import pass_turns
 from django_durable.models import Turn, WorkflowStatus

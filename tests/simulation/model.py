@@ -13,7 +13,7 @@ from psycopg.sql import quote
 
 from django_durable import sql
 from django_durable.core.states import ACTIVE, FINAL, PARKED
-from django_durable.diagnostics import invariants
+from django_durable.health import invariants
 from django_durable.payloads import serializer
 from django_durable.runs.refusals import STAND_IN
 from tests.simulation.programs import ATOMIC, CUSTOMERS, FAILING, STEP_FUNCTIONS, Program, matches, operations

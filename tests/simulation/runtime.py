@@ -224,7 +224,7 @@ class Runtime:
         notices = import_module("django_durable.database.notifications")
         notices._throttles.clear()
         import_module("django_durable.claims.rates").oldest_waiters.__init__()
-        import_module("django_durable.diagnostics.starvation")._get_concurrency_with_waiting.cache_clear()
+        import_module("django_durable.runs.reasons.starvation")._get_concurrency_with_waiting.cache_clear()
 
     def _install(self, module: ModuleType) -> None:
         for name, value in list(vars(module).items()):

@@ -427,7 +427,7 @@ NOT_EXPLAINED = {
         "in tests, time passes for all rows",
     ),
     "select_queues_at_work": "counts what stands in line, up to a bound",
-    "select_woken_ahead": "counts due runs up to a bound; tests/diagnostics counts what it reads",
+    "select_woken_ahead": "counts due runs up to a bound; tests/runs/reasons counts what it reads",
     "select_unfinished_by_name": "reads the unfinished runs, but only for a paused name",
     "select_queued_by_limit_key": "counts what stands in line, up to a bound",
     "select_status_counts": "counts each status up to a bound; tests/admin checks its plan",

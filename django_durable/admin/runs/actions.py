@@ -29,10 +29,10 @@ from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.database.retry import run_in_transaction
 from django_durable.database.statements import ClockTimestamp
-from django_durable.diagnostics.arguments import hides_arguments
-from django_durable.diagnostics.payloads import check_edited
 from django_durable.exceptions import DurableError
+from django_durable.inspection.arguments import hides_arguments
 from django_durable.inspection.history import LAST_STEP, History
+from django_durable.inspection.payloads import check_edited
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.runs import refusals

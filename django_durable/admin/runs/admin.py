@@ -18,7 +18,7 @@ from django_durable.admin.runs.listing import RunListAdmin
 from django_durable.admin.runs.panel import MAX_SHOWN, link_to_row
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
-from django_durable.diagnostics.payloads import LONGEST_RECORD, Payload
+from django_durable.inspection.payloads import LONGEST_RECORD, Payload
 from django_durable.models import WorkflowStatus
 
 if TYPE_CHECKING:

@@ -41,13 +41,13 @@ from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.states import FINAL, Status
 from django_durable.core.validators import PRIORITIES
 from django_durable.database import routing, statements
-from django_durable.diagnostics.reasons import AbleWorkers, format_time
 from django_durable.inspection.history import LAST_STEP
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.history import StepOutput
 from django_durable.payloads.serializer import convert_to_json
 from django_durable.runs import enqueue, refusals
 from django_durable.runs.commands import preview
+from django_durable.runs.reasons.causes import AbleWorkers, format_time
 from django_durable.workflows.calls.handle import Handle
 
 NAME = "django_durable.change_runs"

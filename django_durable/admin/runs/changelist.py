@@ -51,8 +51,16 @@ from django_durable.admin.runs.panel import RowPages
 from django_durable.core.header_keys import ABOUT_HEADER, RESTARTS_HEADER
 from django_durable.core.record_names import WAITS
 from django_durable.core.states import PARKED, RETRYING, TIMED_OUT, Status
-from django_durable.diagnostics.payloads import Payload, format_value
-from django_durable.diagnostics.reasons import (
+from django_durable.exceptions.messages import legible
+from django_durable.inspection.history import REPORTED_PROGRESS, describe_call, read_percent
+from django_durable.inspection.payloads import Payload, format_value
+from django_durable.models import WorkflowStatus
+from django_durable.models.fields import ErrorCause
+from django_durable.models.history import APPROVAL_TOPIC
+from django_durable.models.subqueries import CurrentExecution, FirstStep
+from django_durable.payloads.errors import root_cause
+from django_durable.payloads.redaction import redacted_failure
+from django_durable.runs.reasons.causes import (
     PAUSES,
     Cause,
     describe_cancellation,
@@ -60,16 +68,8 @@ from django_durable.diagnostics.reasons import (
     format_error_type,
     get_label,
 )
-from django_durable.diagnostics.stats import Tally, count_statuses
-from django_durable.exceptions.messages import legible
-from django_durable.inspection.history import REPORTED_PROGRESS, describe_call, read_percent
-from django_durable.models import WorkflowStatus
-from django_durable.models.fields import ErrorCause
-from django_durable.models.history import APPROVAL_TOPIC
-from django_durable.models.subqueries import CurrentExecution, FirstStep
-from django_durable.payloads.errors import root_cause
-from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.refusals import STAND_IN, RunFacts, read_facts
+from django_durable.runs.stats import Tally, count_statuses
 
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
 LONGEST_INPUT = 4000  # Longer arguments are not listed.

@@ -52,18 +52,6 @@ from django_durable.admin.runs.steps import (
 from django_durable.core.durations import in_words
 from django_durable.core.record_names import RECV, RETRIES, SET_EVENT, WRITE_STREAM
 from django_durable.core.states import FINAL, PARKED, Status
-from django_durable.diagnostics.payloads import Payload, format_value, parse_failure, redact_failure
-from django_durable.diagnostics.reasons import (
-    PAUSES,
-    Cause,
-    describe_cancellation,
-    describe_crashes,
-    format_time,
-    has_timed_out,
-)
-from django_durable.diagnostics.stats import Tally
-from django_durable.diagnostics.suspects import count_suspected_crashes
-from django_durable.diagnostics.waiting import is_held, why_waiting
 from django_durable.exceptions.messages import is_written_call
 from django_durable.inspection.history import (
     LAST_STEP,
@@ -74,6 +62,7 @@ from django_durable.inspection.history import (
     read_percent,
     to_utc,
 )
+from django_durable.inspection.payloads import Payload, format_value, parse_failure, redact_failure
 from django_durable.models import Executor, Limit, LostWorker, Message, WorkflowStatus
 from django_durable.models.history import Event, StepOutput, StreamEntry, Undo
 from django_durable.models.pause import list_paused_names, read_pauses
@@ -85,7 +74,18 @@ from django_durable.registry import workflows
 from django_durable.runs import enqueue
 from django_durable.runs.commands import list_follow_ups, read_origin
 from django_durable.runs.headers import read_keep
+from django_durable.runs.reasons.causes import (
+    PAUSES,
+    Cause,
+    describe_cancellation,
+    describe_crashes,
+    format_time,
+    has_timed_out,
+)
+from django_durable.runs.reasons.suspects import count_suspected_crashes
+from django_durable.runs.reasons.waiting import is_held, why_waiting
 from django_durable.runs.refusals import STAND_IN, read_facts
+from django_durable.runs.stats import Tally
 from django_durable.workflows.calls.events import PROGRESS
 
 MAX_SHOWN = 20  # events, streams, messages and entries of the admin's log

@@ -32,9 +32,8 @@ from django_durable.core.states import (
     Status,
 )
 from django_durable.database import statements
-from django_durable.diagnostics.payloads import Payload
-from django_durable.diagnostics.reasons import format_time
 from django_durable.inspection.filters import Filters, build_condition
+from django_durable.inspection.payloads import Payload
 from django_durable.inspection.search import (
     INDEXED,
     SCANNED,
@@ -47,6 +46,7 @@ from django_durable.models import Event, Message, WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.row_keys import RowKey
+from django_durable.runs.reasons.causes import format_time
 
 CHEAP = frozenset({"queue", "name", "version", "level"})  # These filters only compare a column.
 KEYS = {"id", "tool", "arguments"}

@@ -8,7 +8,7 @@ from django.core.paginator import Paginator
 from django.db.models import QuerySet
 from django.utils.functional import cached_property
 
-from django_durable.diagnostics.stats import Tally
+from django_durable.runs.stats import Tally
 
 if TYPE_CHECKING:
     Pages = Paginator[Any]

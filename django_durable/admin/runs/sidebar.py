@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy as _
 from django_durable.admin.display import render_name
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
-from django_durable.diagnostics.stats import list_failure_causes
+from django_durable.runs.stats import list_failure_causes
 
 MAX_CHOICES = 100
 INTERNAL = ("celery.", "django_durable.", "durable.")  # how the names of built-in workflows begin

@@ -28,9 +28,6 @@ from django_durable.core.record_names import (
 )
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import ClockTimestamp
-from django_durable.diagnostics.payloads import Payload, Retries, parse_retries
-from django_durable.diagnostics.reasons import format_time
-from django_durable.diagnostics.waiting import describe_cursor
 from django_durable.inspection.history import (
     TITLES,
     History,
@@ -41,8 +38,11 @@ from django_durable.inspection.history import (
     round_wait,
     to_utc,
 )
+from django_durable.inspection.payloads import Payload, Retries, parse_retries
 from django_durable.models import WorkflowStatus
 from django_durable.payloads.errors import Failure
+from django_durable.runs.reasons.causes import format_time
+from django_durable.runs.reasons.waiting import describe_cursor
 
 STEPS_PER_PAGE = 50
 STEPS_BEFORE_FAILURE = 10  # how many rows a page shows above the failure at which it opens

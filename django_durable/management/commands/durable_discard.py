@@ -13,7 +13,6 @@ from django.db.models.functions import Now
 from django_durable.core.header_keys import BACKFILL_HEADER
 from django_durable.core.states import ACTIVE, PARKED
 from django_durable.database import routing, statements
-from django_durable.diagnostics.reasons import format_time
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.maintenance.retention import find_references
 from django_durable.maintenance.timers import BATCH
@@ -21,6 +20,7 @@ from django_durable.management.base import DurableCommand, add_database_option, 
 from django_durable.management.output import pluralize
 from django_durable.models import Executor, Schedule, WorkflowStatus
 from django_durable.payloads.errors import describe
+from django_durable.runs.reasons.causes import format_time
 from django_durable.schedules.sync import sync
 
 WORKER_IS_ALIVE = (

@@ -12,7 +12,6 @@ from typing import Any
 from django.core.management.base import CommandError, CommandParser
 
 from django_durable.core.durations import in_words, read
-from django_durable.diagnostics.reasons import format_time
 from django_durable.exceptions import InvalidIdentifier, UnknownWorkflow
 from django_durable.exceptions.messages import did_you_mean, quoted
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
@@ -21,6 +20,7 @@ from django_durable.models import Limit
 from django_durable.models.limit import LimitHold, LimitInUse, count_waiting_steps, read_holds, read_limits
 from django_durable.models.pause import check_names, read_pauses
 from django_durable.registry import workflows
+from django_durable.runs.reasons.causes import format_time
 
 NONE = "none"  # the value that removes a limit
 HEADS = ("key", "running", "max", "starts", "max", "per", "queued")

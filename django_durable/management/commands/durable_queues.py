@@ -8,13 +8,13 @@ from typing import Any
 from django.core.management.base import CommandError, CommandParser
 
 from django_durable import control
-from django_durable.diagnostics.stats import queues_at_work
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.health.survey import Survey
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.details import format_queues, summarize_queues
 from django_durable.management.output import printable
 from django_durable.models import Queue
+from django_durable.runs.stats import queues_at_work
 
 
 class Command(DurableCommand):

@@ -12,8 +12,6 @@ from django.utils import timezone
 from django_durable import control
 from django_durable.core.states import LABELS, Status
 from django_durable.database.statements import ClockTimestamp
-from django_durable.diagnostics.reasons import Reason, format_error_type
-from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.inspection.filters import HEAVY, Filters, build_queryset
 from django_durable.inspection.history import REPORTED_PROGRESS
 from django_durable.management.arguments import (
@@ -36,6 +34,8 @@ from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.runs import commands, refusals
 from django_durable.runs.bulk import BatchResult, apply_to_batch
+from django_durable.runs.reasons.causes import Reason, format_error_type
+from django_durable.runs.reasons.waiting import reasons_in_brief
 from django_durable.workflows.calls.base import find_database
 
 COLUMNS = ("workflow", "status", "queue", "age", "error", "id")

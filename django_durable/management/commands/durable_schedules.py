@@ -12,7 +12,6 @@ from django_durable import schedules
 from django_durable.core.cron import time_zone
 from django_durable.core.states import LABELS
 from django_durable.database.statements import aware
-from django_durable.diagnostics.stats import select_last_outcome
 from django_durable.management.arguments import format_instant, parse_instant
 from django_durable.management.base import (
     DurableCommand,
@@ -22,6 +21,7 @@ from django_durable.management.base import (
 )
 from django_durable.management.output import ProgressBar, pluralize, printable
 from django_durable.models.schedule import Schedule
+from django_durable.runs.stats import select_last_outcome
 from django_durable.schedules import celery_beat
 from django_durable.schedules.management import (
     BACKFILL,

@@ -15,8 +15,6 @@ from django.utils.text import capfirst
 
 from django_durable.core.states import STATUSES
 from django_durable.database.statements import aware
-from django_durable.diagnostics.reasons import Cause, format_error_type
-from django_durable.diagnostics.stats import Tally, queues_at_work, recent_failures
 from django_durable.health.survey import MAX_EXAMINED, OVERDUE, Problem, Survey
 from django_durable.management.arguments import format_age, format_instant, parse_duration
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
@@ -24,6 +22,8 @@ from django_durable.management.details import format_queues, summarize_queues
 from django_durable.management.output import pluralize, printable, table
 from django_durable.models import Executor, LostWorker, WorkflowStatus
 from django_durable.models.schedule import Schedule
+from django_durable.runs.reasons.causes import Cause, format_error_type
+from django_durable.runs.stats import Tally, queues_at_work, recent_failures
 from django_durable.schedules.management import is_in_code
 
 MAX_FAILURES = 10

@@ -8,12 +8,12 @@ from django.core.management.base import CommandParser
 
 from django_durable import control
 from django_durable.database import routing
-from django_durable.diagnostics.reasons import AbleWorkers
-from django_durable.diagnostics.stats import count_unfinished
-from django_durable.diagnostics.waiting import describe_still_running
 from django_durable.management.base import DurableCommand, add_database_option
 from django_durable.management.output import printable
 from django_durable.models.pause import check_names, read_pauses
+from django_durable.runs.reasons.causes import AbleWorkers
+from django_durable.runs.reasons.waiting import describe_still_running
+from django_durable.runs.stats import count_unfinished
 
 FIRST_FORMAT_WITH_PAUSES = 6
 OLD_WORKER = "Worker {} runs a release before 0.6.0, so it ignores this pause. Stop it, or pause its queues."

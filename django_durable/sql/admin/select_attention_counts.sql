@@ -1,5 +1,5 @@
 -- Count the runs that wait for an approval, up to `most`, and the workers that were lost in the last hour.
--- diagnostics/stats has the same condition for approvals as a filter for the ORM.
+-- runs/stats has the same condition for approvals as a filter for the ORM.
 --   indexes    durable_waiters, durable_event_pkey
 --   locks      nothing
 --   returns    runs, workers

@@ -1,5 +1,5 @@
 -- Find the runs that break an invariant. All invariants are checked in one statement, and so in one snapshot.
--- Each holds after every commit. `diagnostics/invariants.py` describes them.
+-- Each holds after every commit. `health/invariants.py` describes them.
 --   indexes    none: it reads all runs, checkpoints and messages
 --   locks      nothing
 --   returns    for each broken invariant its name, the number of runs, and the first `most` ids

@@ -35,9 +35,9 @@ from django_durable.database.connections import cut
 from django_durable.database.kept import IDLE_CHECK_INTERVAL
 from django_durable.database.locks import report_lock
 from django_durable.database.shortages import close_orphaned_connections, is_connection_wanted
-from django_durable.diagnostics.reasons import AbleWorkers
 from django_durable.models import Executor, Queue
 from django_durable.runs.ownership import still_owned
+from django_durable.runs.reasons.causes import AbleWorkers
 from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import Service, ServiceThread, vary

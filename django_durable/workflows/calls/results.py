@@ -23,12 +23,12 @@ from django_durable.database import statements, tenants
 from django_durable.database.querysets import unindexed
 from django_durable.database.retry import remember_outage, retry_on_outage
 from django_durable.database.statements import batch_slices, text_array
-from django_durable.diagnostics.waiting import why_waiting
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.models.queue import Turn
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
+from django_durable.runs.reasons.waiting import why_waiting
 from django_durable.workflows.calls.base import add_database_hint, build_poll, commit_poll
 from django_durable.workflows.calls.patience import MANY_CALLS, Patience, get_poll_interval
 from django_durable.workflows.calls.sleep import (

@@ -16,8 +16,8 @@ from typing import Any
 from django.db import connection, transaction
 
 from django_durable import control
-from django_durable.diagnostics.invariants import violations
 from django_durable.exceptions import TransitionRefused
+from django_durable.health.invariants import violations
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, WorkflowStatus
 from tests.stress.soak import managed, plan

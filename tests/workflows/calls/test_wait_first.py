@@ -16,8 +16,8 @@ from django_durable import (
     wait_first,
     workflow,
 )
-from django_durable.diagnostics.invariants import violations
 from django_durable.exceptions import InvalidIdentifier, InvalidOption, OutsideWorkflow
+from django_durable.health.invariants import violations
 from django_durable.testing import shift
 
 pytestmark = pytest.mark.django_db

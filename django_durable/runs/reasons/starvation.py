@@ -8,9 +8,9 @@ from functools import lru_cache
 
 from django_durable.core.run import Run
 from django_durable.database.querysets import unindexed
-from django_durable.diagnostics.reasons import Cause
-from django_durable.diagnostics.waiting import why_waiting
 from django_durable.models import Queue, WorkflowStatus
+from django_durable.runs.reasons.causes import Cause
+from django_durable.runs.reasons.waiting import why_waiting
 
 logger = logging.getLogger("django_durable.enqueue")
 _logged: set[tuple[str, str]] = set()  # the (database, limit) pairs that were already reported

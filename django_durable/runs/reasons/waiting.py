@@ -25,9 +25,6 @@ from django_durable.core.record_names import CURSOR
 from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp, aware, text_array
-from django_durable.diagnostics.limits import FullLimits, explain_hold, explain_waiting_steps
-from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type, format_time
-from django_durable.diagnostics.stats import queues_at_work
 from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
 from django_durable.exceptions.messages import closest
 from django_durable.models import Queue, StepOutput, WorkflowStatus
@@ -42,6 +39,9 @@ from django_durable.models.queue import HELD_UNTIL, Turn
 from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
 from django_durable.runs.checkpoints import Cursor
+from django_durable.runs.reasons.causes import AbleWorkers, Cause, Reason, format_error_type, format_time
+from django_durable.runs.reasons.limits import FullLimits, explain_hold, explain_waiting_steps
+from django_durable.runs.stats import queues_at_work
 
 MISSED_HEARTBEATS = 2  # A worker that has missed this many heartbeats is reported as silent.
 MAX_RUNS = 5  # the maximum number of awaited runs that a reason lists

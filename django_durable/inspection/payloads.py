@@ -18,8 +18,8 @@ from django.utils.translation import gettext as _
 
 from django_durable.core.adapters import adapters, holds_message
 from django_durable.core.record_names import RETRIES
-from django_durable.diagnostics.arguments import HIDDEN, redact_arguments
 from django_durable.exceptions.messages import excerpt, legible, quoted
+from django_durable.inspection.arguments import HIDDEN, redact_arguments
 from django_durable.payloads.errors import Failure, root_cause, summary
 from django_durable.payloads.redaction import redacted, redacted_failure, redacts
 from django_durable.payloads.serializer import NATIVE, convert_to_json

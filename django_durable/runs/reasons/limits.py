@@ -17,11 +17,11 @@ from django_durable.claims.rates import seconds_to_next_start
 from django_durable.claims.usage import OldestInFlight, UsageCounter
 from django_durable.core.states import Status
 from django_durable.database.statements import aware
-from django_durable.diagnostics.reasons import Cause, Reason, format_rate, format_time
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.models.limit import KeyLimit, RateWaiter, count_usage, read_limits
 from django_durable.planner.limits import ScopeLimits, ScopeUsage
 from django_durable.planner.ordering import StoppedBy
+from django_durable.runs.reasons.causes import Cause, Reason, format_rate, format_time
 
 MAX_HOLDERS = 5  # the maximum number of runs that a reason lists as holding a limit
 # If more runs than this hold a limit, don't check whether they block each other.

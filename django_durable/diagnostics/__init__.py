@@ -1,1 +1,0 @@
-"""Explains the state of runs and queues. Nothing here changes them."""

@@ -1,0 +1,1 @@
+"""Explains why a run is waiting. Nothing here changes it."""
