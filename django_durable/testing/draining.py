@@ -28,14 +28,14 @@ from django_durable.database.statements import ClockTimestamp, text_array
 from django_durable.exceptions import InsideTransaction, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.instrumentation import Span, subscribe
-from django_durable.maintenance.recovery import requeue_runs
-from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
-from django_durable.maintenance.turns import pass_turns
 from django_durable.models import Executor, Queue, StepOutput
 from django_durable.models.pause import list_paused_names, read_pauses
 from django_durable.models.sync import create_missing_queues
 from django_durable.runs.headers import restored
 from django_durable.runs.writer import Writer
+from django_durable.worker.maintenance.recovery import requeue_runs
+from django_durable.worker.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
+from django_durable.worker.maintenance.turns import pass_turns
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.runtime.context import StepContext, enclosing_workflow
 from django_durable.workflows.runtime.hooks import Observer, is_draining, observers

@@ -27,8 +27,6 @@ from django_durable.database import routing
 from django_durable.database.connections import close_connection
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import InsideWorkflow, InvalidOption
-from django_durable.maintenance.recovery import BATCH, requeue_runs
-from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.limit import read_limits
 from django_durable.models.pause import extract_pauses, list_paused_names, read_pauses, select_pauses
@@ -37,6 +35,8 @@ from django_durable.registry import Call
 from django_durable.runs import enqueue
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
+from django_durable.worker.maintenance.recovery import BATCH, requeue_runs
+from django_durable.worker.maintenance.timers import cancel_overdue
 from django_durable.worker.services.base import Service, ServiceThread
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.timing import REREAD_INTERVAL

@@ -34,8 +34,8 @@ from django_durable.database.connections import close_unless_in_transaction
 from django_durable.database.losses import record_disruption
 from django_durable.database.notifications import ANYTHING, READY, RUNS, TIMERS, WORKERS, notify_workers
 from django_durable.exceptions.messages import excerpt
-from django_durable.maintenance.retention import Pruner
 from django_durable.signals import process_started, process_stopping
+from django_durable.worker.maintenance.retention import Pruner
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import OutageLog, ServiceThread

@@ -8,7 +8,7 @@ from django.core.management import call_command
 from django.db.models.functions import Now
 
 from django_durable import Status
-from django_durable.maintenance.recovery import Recovery
+from django_durable.worker.maintenance.recovery import Recovery
 from tests.admin.runs import run_in
 from tests.factories import ExecutorFactory
 

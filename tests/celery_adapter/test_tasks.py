@@ -27,9 +27,9 @@ from kombu.exceptions import ContentDisallowed
 from django_durable import control, retrieve, step, workflow
 from django_durable.exceptions import StepTimeout
 from django_durable.instrumentation import subscribe
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.testing import drain, fail_step, shift
+from django_durable.worker.maintenance.retention import Pruner
 from tests.celery_adapter import project
 from tests.celery_adapter.project import add, calls, count_down, echo, fail, flaky
 from tests.support.crashes import die

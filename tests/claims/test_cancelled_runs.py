@@ -8,10 +8,10 @@ from django.db.models.functions import Now
 from django_durable import Status, control, recv, workflow
 from django_durable.claims.claimer import Claimer
 from django_durable.core.run import NoLongerOwned
-from django_durable.maintenance.recovery import Recovery, delete_executor
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.runs.writes import Ending
+from django_durable.worker.maintenance.recovery import Recovery, delete_executor
+from django_durable.worker.maintenance.retention import Pruner
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, QueueFactory
 from tests.support.worker_jobs import claim_ready, enforce_deadlines, free_slot, queue_delayed, submit

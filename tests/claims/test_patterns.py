@@ -16,10 +16,10 @@ from django_durable import Status, control, step, workflow
 from django_durable.claims.claimer import Claimer
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.exceptions import InvalidLimit, InvalidOption
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, RateStart
 from django_durable.planner.limits import QueueLimits
 from django_durable.testing import drain, shift
+from django_durable.worker.maintenance.retention import Pruner
 from tests.claims.claimers import claimer_of
 from tests.management.test_durable_limits import durable_limits
 from tests.support.queue_world import HERE, PEER, QueueWorld, Row, load_rows

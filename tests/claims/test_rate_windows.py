@@ -8,9 +8,9 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from django.db import connection
 
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, Queue
 from django_durable.planner.limits import limit_bucket, partition_bucket, queue_bucket
+from django_durable.worker.maintenance.retention import Pruner
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
 

@@ -14,11 +14,11 @@ from django_durable import send
 from django_durable.claims.rates import StartRequest, oldest_waiters, take_start
 from django_durable.claims.usage import OldestInFlight, UsageCounter
 from django_durable.database import statements
-from django_durable.maintenance.turns import OldestTurns, pass_turns
 from django_durable.models import Message, WorkflowStatus
 from django_durable.models.limit import Limit, RateWaiter
 from django_durable.models.queue import Turn
 from django_durable.planner.limits import QueueLimits
+from django_durable.worker.maintenance.turns import OldestTurns, pass_turns
 from tests.benchmarks.pinned import END, hold_snapshot
 from tests.testapp.workflows import echo
 

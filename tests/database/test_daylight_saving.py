@@ -11,11 +11,11 @@ from django.db import connection, models
 
 from django_durable import control
 from django_durable.core.run import Deferred
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
 from django_durable.testing import shift
+from django_durable.worker.maintenance.retention import Pruner
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo

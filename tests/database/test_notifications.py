@@ -13,10 +13,10 @@ from django.db import connection, connections, transaction
 from django_durable import arecv, control, recv, schedule, workflow
 from django_durable.database import notifications
 from django_durable.database.notifications import ANYTHING, READY, RUNS_AND_TIMERS, TIMERS
-from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed
 from django_durable.models import Queue, Schedule
 from django_durable.schedules.sync import sync
 from django_durable.testing import drain, shift
+from django_durable.worker.maintenance.timers import cancel_overdue, enqueue_delayed
 from tests.support.still_clock import StillClock
 from tests.support.throttles import allow_notifications
 from tests.testapp.workflows import echo

@@ -31,12 +31,12 @@ from django_durable.claims.claimer import Claimer
 from django_durable.database.triggers import TRIGGERS, require_triggers
 from django_durable.health import problems
 from django_durable.health.invariants import parameters, violations
-from django_durable.maintenance.timers import enqueue_delayed
 from django_durable.models import Limit, Queue
 from django_durable.models.executor import STUCK_RUNS
 from django_durable.runs.stats import count_statuses
 from django_durable.runs.writer import Writer
 from django_durable.testing import drain, shift
+from django_durable.worker.maintenance.timers import enqueue_delayed
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.state.host import Host
 from tests.factories import ExecutorFactory

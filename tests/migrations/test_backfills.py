@@ -13,7 +13,7 @@ from django.db.models import F
 
 from django_durable import Status, in_batches, retrieve, step, workflow
 from django_durable.exceptions import UnknownWorkflow
-from django_durable.maintenance.retention import Pruner
+from django_durable.worker.maintenance.retention import Pruner
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, fail_step, shift
 from django_durable.worker.startup import find_unapplied_migrations

@@ -159,7 +159,8 @@ def test_a_receiver_that_raises_rolls_back_the_transition_and_the_caller_gets_th
 def test_a_receiver_that_raises_for_some_runs_does_not_block_the_transitions_of_others(
     verb, ear, caplog, monkeypatch
 ):
-    monkeypatch.setattr("django_durable.maintenance.recovery.LONGEST_PASS", 60.0)  # no pass is cut short
+    # No pass is cut short.
+    monkeypatch.setattr("django_durable.worker.maintenance.recovery.LONGEST_PASS", 60.0)
     made, act = MAINTENANCE[verb]
     ids = [*made(), *made()]
     before = statuses(ids)

@@ -9,8 +9,8 @@ from django.db.models.functions import Now
 
 from django_durable import Status, control, send
 from django_durable.exceptions import WorkflowNotFound
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Message, WorkflowStatus
+from django_durable.worker.maintenance.retention import Pruner
 from tests.factories import WorkflowFactory
 from tests.races.stage import Stage
 

@@ -13,10 +13,10 @@ from django.db import OperationalError, connection, transaction
 from django_durable import Status, sleep, step, workflow, workflow_id
 from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, InvalidOption, NotSerializable, WorkflowCancelled
-from django_durable.maintenance.recovery import delete_executor
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker import inline
+from django_durable.worker.maintenance.recovery import delete_executor
 from django_durable.workflows.runner import Runner
 from tests.testapp.workflows import echo
 

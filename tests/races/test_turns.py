@@ -13,9 +13,9 @@ from django.db.models import F
 
 from django_durable import Status, control, workflow
 from django_durable.health.invariants import violations
-from django_durable.maintenance.timers import enqueue_delayed
-from django_durable.maintenance.turns import pass_turns
 from django_durable.models import Queue, Turn, WorkflowStatus
+from django_durable.worker.maintenance.timers import enqueue_delayed
+from django_durable.worker.maintenance.turns import pass_turns
 from tests.factories import ExecutorFactory
 from tests.races.executions import ANYBODY, end
 from tests.runs.test_turns import claim, claim_only, follow, get_arguments, ordered, replace

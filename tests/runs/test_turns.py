@@ -12,12 +12,12 @@ from django.db import connection
 from django_durable import Status, control, gather, health, recv, send, sleep, sql, step, wait_first, workflow
 from django_durable.exceptions import Deduplicated, InvalidOption, WorkflowCancelled
 from django_durable.health.invariants import violations
-from django_durable.maintenance.timers import enqueue_delayed
-from django_durable.maintenance.turns import pass_turns
 from django_durable.models import Turn, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.testing import assert_survives, drain, eager, shift
 from django_durable.testing.assertions import UNFINISHED
+from django_durable.worker.maintenance.timers import enqueue_delayed
+from django_durable.worker.maintenance.turns import pass_turns
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from django_durable.workflows.runtime.context import step_number
 from tests.races.executions import end, owner, recover

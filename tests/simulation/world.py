@@ -16,8 +16,8 @@ from django.db import OperationalError, connection, transaction
 from django_durable import conf, control, send
 from django_durable.core.states import ACTIVE, FINAL
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, Queue
+from django_durable.worker.maintenance.retention import Pruner
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.signals import StopRequests
 from django_durable.worker.worker import Worker

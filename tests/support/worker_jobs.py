@@ -11,12 +11,12 @@ from django.db.models import F
 from django_durable.claims.claimer import Claimer
 from django_durable.core.run import Fence, NoLongerOwned, Outcome, Released, Run
 from django_durable.database.statements import ClockTimestamp
-from django_durable.maintenance.recovery import Recovery
-from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending, Receipt, Write
 from django_durable.schedules.firing import Scheduler
+from django_durable.worker.maintenance.recovery import Recovery
+from django_durable.worker.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.state.host import Host
 from tests.factories import LEASE, ExecutorFactory

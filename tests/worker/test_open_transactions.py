@@ -27,12 +27,12 @@ from django_durable import (
     workflow,
 )
 from django_durable.database import locks
-from django_durable.maintenance.recovery import Recovery
-from django_durable.maintenance.timers import cancel_overdue, enqueue_woken
 from django_durable.models import Limit, Message, Queue, Schedule, WorkflowStatus
 from django_durable.schedules.firing import Scheduler
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.worker.maintenance.recovery import Recovery
+from django_durable.worker.maintenance.timers import cancel_overdue, enqueue_woken
 from tests.lifecycle.workers import until
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo

@@ -12,8 +12,8 @@ from django.db.models.functions import Now
 from django_durable import Status, control, schedules, workflow
 from django_durable.claims import cursors
 from django_durable.claims.claimer import Claimer
-from django_durable.maintenance.recovery import Recovery
 from django_durable.models import Queue, Schedule, Turn, WorkflowStatus
+from django_durable.worker.maintenance.recovery import Recovery
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.benchmarks.pinned import end
 from tests.claims.test_when_to_use_cursors import old_horizon

@@ -18,8 +18,8 @@ from django.core.management import CommandError, call_command
 from django.db import connection
 
 from django_durable import Status, asleep, step, workflow
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, Queue, WorkflowStatus
+from django_durable.worker.maintenance.retention import Pruner
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool import slots
 from django_durable.worker.pool.admission import Throughput

@@ -22,9 +22,9 @@ from django_durable.exceptions import (
     NotSerializable,
     TransitionRefused,
 )
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, StepOutput, Undo, WorkflowStatus
 from django_durable.testing import crash_at, drain, eager, fail_step, shift
+from django_durable.worker.maintenance.retention import Pruner
 from django_durable.workflows.calls.handle import Handle
 from tests.testapp.models import Ledger
 

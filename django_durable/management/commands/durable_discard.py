@@ -14,14 +14,14 @@ from django_durable.core.header_keys import BACKFILL_HEADER
 from django_durable.core.states import ACTIVE, PARKED
 from django_durable.database import routing, statements
 from django_durable.exceptions import WorkflowCancelled
-from django_durable.maintenance.retention import find_references
-from django_durable.maintenance.timers import BATCH
 from django_durable.management.base import DurableCommand, add_database_option, add_noinput_option
 from django_durable.management.output import pluralize
 from django_durable.models import Executor, Schedule, WorkflowStatus
 from django_durable.payloads.errors import describe
 from django_durable.runs.reasons.causes import format_time
 from django_durable.schedules.sync import sync
+from django_durable.worker.maintenance.retention import find_references
+from django_durable.worker.maintenance.timers import BATCH
 
 WORKER_IS_ALIVE = (
     "worker {worker} is alive in {database}, which may be production; nothing was changed. If this is a "

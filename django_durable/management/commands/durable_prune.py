@@ -14,11 +14,11 @@ from django_durable.conf import settings
 from django_durable.core.durations import in_words
 from django_durable.core.header_keys import KEEP_HEADER
 from django_durable.core.states import FINAL, LABELS, Status
-from django_durable.maintenance.retention import Pruner, Rule
 from django_durable.management.arguments import parse_age, parse_statuses
 from django_durable.management.base import DurableCommand, add_database_option, add_noinput_option
 from django_durable.management.output import ProgressBar, pluralize
 from django_durable.models import WorkflowStatus
+from django_durable.worker.maintenance.retention import Pruner, Rule
 
 
 class Command(DurableCommand):

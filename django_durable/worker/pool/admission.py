@@ -4,7 +4,7 @@ When one run crashes a worker, all of that worker's runs go back to their old po
 could then be claimed together and crash together until all were quarantined. So a run that has been through
 repeated crashes is a *suspect*, and a worker executes only a few suspects at a time, fewer after each crash.
 After ALONE_AFTER crashes, or on its last attempt, a run is the only suspect in its worker. What follows if it
-crashes again is decided in `maintenance.culprits`.
+crashes again is decided in `worker.maintenance.culprits`.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ from uuid import UUID
 
 from django_durable.core.crashes import ALONE_AFTER
 from django_durable.core.run import Run
-from django_durable.maintenance.culprits import excuse
+from django_durable.worker.maintenance.culprits import excuse
 from django_durable.worker.services.base import Service
 
 RETRY_DELAY = 0.2  # seconds until the next try, if the run is locked

@@ -23,12 +23,12 @@ from django.db import Error, transaction
 from django_durable.conf import HEARTBEATS_PER_LEASE
 from django_durable.database.errors import is_unavailable
 from django_durable.database.statements import ClockTimestamp, Seconds
-from django_durable.maintenance.recovery import delete_executor
-from django_durable.maintenance.versions import move_follow_ups
 from django_durable.models import AppVersion, Executor
 from django_durable.models.executor import build_promotion_time
 from django_durable.models.repair import repair_worker_databases
 from django_durable.signals import executor_lost
+from django_durable.worker.maintenance.recovery import delete_executor
+from django_durable.worker.maintenance.versions import move_follow_ups
 from django_durable.worker.services.base import FailureLog, Service
 
 MARGIN = 0.1  # the last fraction of the lease, which this process does not rely on

@@ -13,14 +13,14 @@ from django_durable.conf import HEARTBEATS_PER_LEASE
 from django_durable.database import statements
 from django_durable.database.locks import LONG_LOCK, report_lock
 from django_durable.instrumentation import Span, report
-from django_durable.maintenance.future_times import correct_future_times
-from django_durable.maintenance.recovery import Recovery
-from django_durable.maintenance.retention import Pruner
-from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
-from django_durable.maintenance.turns import OldestTurns, pass_turns
-from django_durable.maintenance.versions import move_follow_ups
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
+from django_durable.worker.maintenance.future_times import correct_future_times
+from django_durable.worker.maintenance.recovery import Recovery
+from django_durable.worker.maintenance.retention import Pruner
+from django_durable.worker.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
+from django_durable.worker.maintenance.turns import OldestTurns, pass_turns
+from django_durable.worker.maintenance.versions import move_follow_ups
 from django_durable.worker.services.base import SPREAD, Service, vary
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.team import LISTENING_INTERVAL, MAX_PAUSE

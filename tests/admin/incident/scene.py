@@ -25,9 +25,9 @@ from django.test import override_settings
 from django.utils import timezone
 
 from django_durable import Options, Status, control, enqueue_by_name, schedules, send
-from django_durable.maintenance.recovery import Recovery
-from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import Executor, Limit, Queue, StepOutput, WorkflowStatus
+from django_durable.worker.maintenance.recovery import Recovery
+from django_durable.worker.maintenance.timers import cancel_overdue
 from tests.admin.incident import settings, workflows
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -18,8 +18,8 @@ from django.db import connection, transaction
 from django_durable import control
 from django_durable.exceptions import TransitionRefused
 from django_durable.health.invariants import violations
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, WorkflowStatus
+from django_durable.worker.maintenance.retention import Pruner
 from tests.stress.soak import managed, plan
 from tests.stress.soak.checks import ACTIVE, Verdict
 from tests.stress.soak.load import until_confirmed

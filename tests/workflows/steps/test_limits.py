@@ -19,11 +19,11 @@ from django_durable.exceptions import (
     InvalidLimit,
     InvalidOption,
 )
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, RateStart
 from django_durable.models.limit import LimitHold, RateWaiter, read_holds
 from django_durable.runs import commands
 from django_durable.testing import drain, shift
+from django_durable.worker.maintenance.retention import Pruner
 from django_durable.workflows.steps import limits
 from tests.factories import QueueFactory
 from tests.testapp.models import Ledger

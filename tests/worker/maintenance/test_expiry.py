@@ -8,9 +8,9 @@ import pytest
 from django.db.models.functions import Now
 
 from django_durable import Snooze, Status, enqueue_by_name, sleep, step, workflow
-from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import WorkflowStatus
 from django_durable.testing import shift
+from django_durable.worker.maintenance.timers import cancel_overdue
 from tests.support.crashes import die
 from tests.support.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all, release
 from tests.testapp.workflows import echo

@@ -12,9 +12,9 @@ from django.db.models.functions import Now
 
 from django_durable import schedules, workflow
 from django_durable.exceptions import InvalidOption
-from django_durable.maintenance import retention
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import WorkflowStatus
+from django_durable.worker.maintenance import retention
+from django_durable.worker.maintenance.retention import Pruner
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db

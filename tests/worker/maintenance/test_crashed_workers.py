@@ -10,10 +10,10 @@ from django.db import DataError
 from django.db.models import F
 
 from django_durable import Status
-from django_durable.maintenance.recovery import Recovery
 from django_durable.models import Executor, LostWorker, WorkflowStatus
 from django_durable.payloads.errors import summary
 from django_durable.signals import executor_lost
+from django_durable.worker.maintenance.recovery import Recovery
 from tests.factories import ExecutorFactory
 from tests.support.mutants import in_sql
 from tests.support.worker_jobs import claim_ready
@@ -90,7 +90,8 @@ def test_recovery_ignores_the_runs_of_a_live_worker(recovery):
 
 
 def test_recovery_continues_in_batches_until_no_run_is_left(db, monkeypatch):
-    monkeypatch.setattr("django_durable.maintenance.recovery.LONGEST_PASS", 60.0)  # no pass is cut short
+    # No pass is cut short.
+    monkeypatch.setattr("django_durable.worker.maintenance.recovery.LONGEST_PASS", 60.0)
     lost = [ExecutorFactory.create(lost=True), ExecutorFactory.create(lost=True)]
     for executor in lost:
         running(5, executor)

@@ -14,9 +14,6 @@ from django_durable import Status
 from django_durable.core.states import ACTIVE, FINAL
 from django_durable.database.retry import bounded_transaction
 from django_durable.exceptions import WorkflowCancelled
-from django_durable.maintenance import retention as retention_module
-from django_durable.maintenance.retention import Pruner
-from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import (
     Event,
     EventHistory,
@@ -29,6 +26,9 @@ from django_durable.models import (
 )
 from django_durable.payloads.serializer import decode_error
 from django_durable.planner.limits import limit_bucket, partition_bucket, queue_bucket
+from django_durable.worker.maintenance import retention as retention_module
+from django_durable.worker.maintenance.retention import Pruner
+from django_durable.worker.maintenance.timers import cancel_overdue
 from tests.factories import LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 from tests.support.worker_jobs import claim_ready, release
 from tests.testapp.workflows import echo

@@ -24,13 +24,13 @@ from django_durable.database.errors import ErrorKind, classify_error
 from django_durable.database.locks import report_lock
 from django_durable.database.notifications import notify_workers
 from django_durable.database.statements import uuid_array
-from django_durable.maintenance.culprits import examine_crash
 from django_durable.models import Executor
 from django_durable.models.executor import LOST_WORKERS_KEPT
 from django_durable.models.transitions import announce, skipping_refused_runs
 from django_durable.runs.tasks import send_finished_on_commit
 from django_durable.runs.waits import wake_waiters
 from django_durable.signals import executor_lost
+from django_durable.worker.maintenance.culprits import examine_crash
 
 BATCH = 200
 LONGEST_PASS = 1.0  # seconds that one pass may take

@@ -11,8 +11,8 @@ from django.db import connection, models
 from django.db.models.functions import Now
 
 from django_durable import Status, recv, send, workflow
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.worker.maintenance.retention import Pruner
 from django_durable.worker.services.maintenance import PRUNE_INTERVAL, Prune
 from tests.factories import StepFactory, WorkflowFactory
 from tests.testapp.workflows import echo
@@ -94,7 +94,7 @@ def count_rows_read():
 )
 @pytest.mark.usefixtures("new_tables")
 def test_pruning_does_not_read_the_runs_that_are_kept(kept, retention, monkeypatch):
-    monkeypatch.setattr("django_durable.maintenance.retention.BATCH", 10)
+    monkeypatch.setattr("django_durable.worker.maintenance.retention.BATCH", 10)
     old = Now() - timedelta(days=9)
     WorkflowStatus.objects.bulk_create(WorkflowFactory.build_batch(500, status=kept, completed_at=old))
     with connection.cursor() as cursor:

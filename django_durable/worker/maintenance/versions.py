@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from django_durable.database import statements
 from django_durable.database.notifications import notify_workers
-from django_durable.maintenance.timers import BATCH
 from django_durable.models.workflow import UNDO_WORKFLOW
+from django_durable.worker.maintenance.timers import BATCH
 
 
 def move_follow_ups(using: str) -> int:

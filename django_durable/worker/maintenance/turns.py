@@ -9,7 +9,7 @@ import json
 
 from django_durable.claims.usage import ClaimNumbers
 from django_durable.database import statements
-from django_durable.maintenance.timers import BATCH
+from django_durable.worker.maintenance.timers import BATCH
 
 
 class OldestTurns:

@@ -13,9 +13,9 @@ from django.urls import reverse
 from django_durable import Status, control, step, workflow
 from django_durable.core.states import PARKED
 from django_durable.health import problems
-from django_durable.maintenance.recovery import Recovery
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.testing import crash_at, drain
+from django_durable.worker.maintenance.recovery import Recovery
 from tests.admin.runs import claim
 from tests.factories import ExecutorFactory
 from tests.support.crashes import die

@@ -8,8 +8,8 @@ import pytest
 from django.db.models.functions import Now
 
 from django_durable import Status, continue_as_new, recv, retrieve, send, set_event, step, testing, workflow
-from django_durable.maintenance.retention import Pruner
 from django_durable.models import WorkflowStatus
+from django_durable.worker.maintenance.retention import Pruner
 
 pytestmark = pytest.mark.django_db
 DAY = 86_400.0

@@ -9,13 +9,13 @@ import pytest
 from django.core.management import call_command
 
 from django_durable import Status, health, schedules, step, workflow
-from django_durable.maintenance.future_times import correct_future_times
-from django_durable.maintenance.recovery import Recovery, requeue_runs
 from django_durable.models import AppVersion, Executor, Limit, Queue, Schedule, WorkflowStatus
 from django_durable.models.executor import get_latest_version
 from django_durable.schedules.firing import Scheduler
 from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.worker.maintenance.future_times import correct_future_times
+from django_durable.worker.maintenance.recovery import Recovery, requeue_runs
 from tests.factories import ExecutorFactory
 from tests.lifecycle.workers import until
 from tests.support.worker_jobs import claim_ready
@@ -140,7 +140,7 @@ def test_all_future_start_times_stored_for_rate_limits_are_corrected(execute):
 
 
 def test_all_schedules_are_corrected_if_they_take_several_batches(tick, monkeypatch):
-    monkeypatch.setattr("django_durable.maintenance.future_times.BATCH", 2)
+    monkeypatch.setattr("django_durable.worker.maintenance.future_times.BATCH", 2)
     for number in range(5):
         schedules.set(f"tick-{number}", tick, every=60)
     Schedule.objects.update(next_at=datetime.now(UTC) + YEAR)

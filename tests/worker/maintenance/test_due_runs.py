@@ -8,8 +8,8 @@ import pytest
 from django.contrib.postgres.functions import TransactionNow
 
 from django_durable import Status
-from django_durable.maintenance.timers import enqueue_delayed
 from django_durable.models import WorkflowStatus
+from django_durable.worker.maintenance.timers import enqueue_delayed
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from django_durable.worker.services.timing import REREAD_INTERVAL
 from tests.factories import WorkflowFactory

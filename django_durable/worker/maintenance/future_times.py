@@ -16,7 +16,7 @@ from django_durable.database import statements
 from django_durable.database.notifications import notify_workers
 from django_durable.database.statements import Rows, Statement, in_utc
 from django_durable.exceptions import InvalidOption
-from django_durable.maintenance.retention import BATCH, BUCKETS
+from django_durable.worker.maintenance.retention import BATCH, BUCKETS
 
 # Schedules wait out a correction up to this size. After a larger one, only the id of an occurrence's run
 # keeps it from firing again, and that run may have been deleted.
