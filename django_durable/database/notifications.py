@@ -18,8 +18,9 @@ from typing import Any, NamedTuple
 
 from django.db import Error, connections
 
-from django_durable import compat, sql
+from django_durable import compat
 from django_durable.conf import settings
+from django_durable.database import sql
 
 READY = "ready "  # This is followed by the name of a queue, which has new runs to claim.
 RUNS = "runs"  # Runs of any queue may be able to start, or may have woken.

@@ -16,7 +16,7 @@ from weakref import WeakKeyDictionary, proxy
 from django.db import Error
 from django.db.backends.base.base import BaseDatabaseWrapper
 
-from django_durable import sql
+from django_durable.database import sql
 from django_durable.database.errors import get_sqlstate
 
 if TYPE_CHECKING:

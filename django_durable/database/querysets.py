@@ -9,7 +9,7 @@ from django.db import OperationalError, connections, transaction
 from django.db.models import BooleanField, Func, Model, Q, QuerySet
 from django.db.models.functions import Coalesce
 
-from django_durable import sql
+from django_durable.database import sql
 from django_durable.database.errors import ErrorKind, classify_error
 
 COUNT_TIMEOUT = 2000  # milliseconds after which the number of rows is estimated instead

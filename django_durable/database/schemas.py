@@ -16,7 +16,8 @@ from django.apps import apps
 from django.conf import settings
 from django.db import DEFAULT_DB_ALIAS, connections
 
-from django_durable import compat, sql
+from django_durable import compat
+from django_durable.database import sql
 from django_durable.database.connections import get_driver_connection
 from django_durable.database.kept import expire_set_up
 from django_durable.database.sessions import as_string

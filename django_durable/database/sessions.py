@@ -19,7 +19,8 @@ from weakref import WeakKeyDictionary, WeakSet, proxy
 
 from django.db import DataError
 
-from django_durable import compat, sql
+from django_durable import compat
+from django_durable.database import sql
 from django_durable.database.prepared import IDLE, IN_ERROR
 
 if TYPE_CHECKING:

@@ -1,4 +1,4 @@
-"""Sends the SQL statements in the package's sql/ folder, and returns their rows.
+"""Sends the SQL statements in the sql/ folder, and returns their rows.
 
 A comment at the top of each file chooses its query planner settings; see `sql.PlannerSetting`.
 """
@@ -19,12 +19,13 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
-from django_durable import compat, sql
+from django_durable import compat
+from django_durable.database import sql
 from django_durable.database.connections import discard_connection
 from django_durable.database.errors import mark_own_errors, note_hang_up
 from django_durable.database.kept import own_statements
 from django_durable.database.prepared import IDLE, PreparedStatements, get_plans
-from django_durable.sql import PlannerSetting
+from django_durable.database.sql import PlannerSetting
 
 Statement = tuple[str, Mapping[str, Any]]  # the name of a statement, and its parameters
 Script = Sequence[tuple[str, Mapping[str, Any] | None]]  # Statements that change settings have None.

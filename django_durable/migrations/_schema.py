@@ -19,7 +19,7 @@ from django.db import OperationalError, connections, migrations, router, transac
 from django.db.migrations.operations.base import Operation
 from django.db.migrations.recorder import MigrationRecorder
 
-from django_durable import sql
+from django_durable.database import sql
 from django_durable.database.errors import get_sqlstate
 from django_durable.database.statements import fetch
 

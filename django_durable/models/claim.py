@@ -1,8 +1,8 @@
 """`WorkflowStatus.objects.claim()`, which sends the SQL of the windowed SKIP LOCKED claim.
 
-Each statement is a file in `sql/claims/`. `select_waiting_runs.sql` reads a window at the front of a queue,
-and `update_claimed_planned.sql` takes the runs that were chosen from it. A queue without limits needs only
-`update_claimed_from_front.sql`. See docs/claim.md for the code that chooses.
+Each statement is a file in `database/sql/claims/`. `select_waiting_runs.sql` reads a window at the front of a
+queue, and `update_claimed_planned.sql` takes the runs that were chosen from it. A queue without limits needs
+only `update_claimed_from_front.sql`. See docs/claim.md for the code that chooses.
 """
 
 from __future__ import annotations

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from django.db import models
 
-from django_durable import sql
 from django_durable.core.states import LABELS, STATUSES, find_status
+from django_durable.database import sql
 from django_durable.exceptions import InvalidOption
 
 if TYPE_CHECKING:

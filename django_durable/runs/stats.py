@@ -10,7 +10,6 @@ from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, Subquer
 from django.db.models.fields.json import KT
 from django.db.models.functions import Coalesce, Now
 
-from django_durable import sql
 from django_durable.core.states import (
     ACTIVE,
     APPROVAL,
@@ -24,7 +23,7 @@ from django_durable.core.states import (
     WITHOUT_CODE,
     Status,
 )
-from django_durable.database import statements
+from django_durable.database import sql, statements
 from django_durable.models import Event, WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
 from django_durable.models.pause import list_names, list_paused_names, read_pauses

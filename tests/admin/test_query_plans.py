@@ -11,9 +11,10 @@ from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from django_durable import Status, sql
+from django_durable import Status
 from django_durable.admin.runs import filters as filters_module
 from django_durable.admin.runs import pagination
+from django_durable.database import sql
 from django_durable.exceptions import StepRetriesExhausted
 from django_durable.payloads.errors import describe
 from tests.factories import WorkflowFactory

@@ -20,8 +20,8 @@ from django.db import connection, transaction
 from django.db.backends.utils import CursorWrapper
 from django.test.utils import override_settings
 
-from django_durable import sql
 from django_durable.claims.claimer import Claimer
+from django_durable.database import sql
 from tests.benchmarks.data_sets import DATA_SETS, LAYOUTS, QUEUE, DataSet
 from tests.benchmarks.full_ranking import claim_by_full_ranking
 from tests.benchmarks.report import Report

@@ -13,9 +13,9 @@ import pytest
 from django.db import connection
 from django.test import override_settings
 
-from django_durable import sql
 from django_durable.claims import cursors, readers
 from django_durable.claims.claimer import Claimer
+from django_durable.database import sql
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.models.claim import NO_KEYS
 from django_durable.planner import cursors as cursors_module

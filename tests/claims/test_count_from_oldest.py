@@ -18,11 +18,10 @@ from django.db import connection, transaction
 from django.test import override_settings
 from django.utils import timezone
 
-from django_durable import sql
 from django_durable.claims import usage
 from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.usage import FROM_START, ClaimNumbers, OldestInFlight
-from django_durable.database import statements
+from django_durable.database import sql, statements
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.models.claim import NO_KEYS
 from django_durable.planner.limits import limit_bucket, queue_bucket

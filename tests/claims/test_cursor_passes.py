@@ -12,10 +12,10 @@ from django.db import connection
 from django.test import override_settings
 from django.test.utils import CaptureQueriesContext
 
-from django_durable import sql
 from django_durable.claims import cursors
 from django_durable.claims.claimer import Claimer
 from django_durable.claims.identity import WorkerIdentity
+from django_durable.database import sql
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
 from tests.races.stage import statement_names

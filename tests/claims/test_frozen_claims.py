@@ -9,8 +9,8 @@ import pytest
 from django.db import connection, transaction
 from django.db.models.functions import Now
 
-from django_durable import Status, sql
-from django_durable.database import statements
+from django_durable import Status
+from django_durable.database import sql, statements
 from django_durable.models import Limit, Queue
 from django_durable.models.claim import NO_KEYS
 from django_durable.testing import drain

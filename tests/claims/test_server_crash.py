@@ -12,7 +12,7 @@ from typing import Any
 import psycopg
 import pytest
 
-from django_durable import sql
+from django_durable.database import sql
 from example_project.devdb import Server
 from tests.lifecycle.workers import until
 

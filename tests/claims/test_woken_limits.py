@@ -9,8 +9,9 @@ import pytest
 from django.db import connection
 from django.db.models.functions import Now
 
-from django_durable import Status, sleep, sql, workflow
+from django_durable import Status, sleep, workflow
 from django_durable.claims.identity import WorkerIdentity
+from django_durable.database import sql
 from django_durable.models import Queue, RateStart, WorkflowStatus
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.support.plan_budgets import WOKEN

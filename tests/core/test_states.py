@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from django_durable import Status, sql
+from django_durable import Status
 from django_durable.core.states import ACTIVE, BEGUN, FINAL, LABELS, PARKED, TRANSITIONS, sources
+from django_durable.database import sql
 
 COMPARED = re.compile(r"status (?:=|<>) '(\w*)'")
 STATEMENTS = Path(str(sql.__file__)).parent

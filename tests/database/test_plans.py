@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 
-from django_durable import sql
+from django_durable.database import sql
 from tests.support.plan_budgets import EXPECTED, NOT_EXPLAINED
 from tests.support.plans import BIG, DEAD, EMPTY, HOW, IDLE, STATES, UNANALYZED, WITHOUT_DEAD_ROWS
 from tests.support.sizes import size

@@ -7,10 +7,9 @@ from uuid import uuid4
 import pytest
 from django.db import connection, transaction
 
-from django_durable import sql
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.core.run import Completed, Fence
-from django_durable.database import statements
+from django_durable.database import sql, statements
 from django_durable.runs.batch import MixedBatch
 from django_durable.runs.ownership import Witnesses
 from django_durable.runs.writes import Ending, Receipt

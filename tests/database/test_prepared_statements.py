@@ -14,9 +14,8 @@ import pytest
 from django.db import DatabaseError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
-from django_durable import sql
 from django_durable.claims.claimer import Claimer
-from django_durable.database import statements
+from django_durable.database import sql, statements
 from django_durable.database.prepared import (
     LIFETIME,
     LONG_LIFETIME,

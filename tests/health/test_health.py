@@ -23,11 +23,11 @@ from django_durable import (
     send,
     set_event,
     sleep,
-    sql,
     step,
     workflow,
 )
 from django_durable.claims.claimer import Claimer
+from django_durable.database import sql
 from django_durable.database.triggers import TRIGGERS, require_triggers
 from django_durable.health import problems
 from django_durable.health.invariants import parameters, violations

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from django_durable import sql
-from django_durable.sql import GENERATED_FRAGMENTS, NO_STATEMENTS
+from django_durable.database import sql
+from django_durable.database.sql import GENERATED_FRAGMENTS, NO_STATEMENTS
 from tests.meta.tree import PACKAGE, ROOT, Module, modules
 
 RUNS_SQL = ("database/", "models/")  # who may open a cursor

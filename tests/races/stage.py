@@ -12,7 +12,7 @@ from typing import Any
 
 from django.db import connection, connections
 
-from django_durable import sql
+from django_durable.database import sql
 from tests.support.sent_statements import SETTINGS, plan_of
 
 POSITION = re.compile(r"%\(\d+_")  # prefixes the parameters of statements that are sent together

@@ -9,7 +9,8 @@ from datetime import timedelta
 import pytest
 from django.db import connection
 
-from django_durable import Status, control, gather, health, recv, send, sleep, sql, step, wait_first, workflow
+from django_durable import Status, control, gather, health, recv, send, sleep, step, wait_first, workflow
+from django_durable.database import sql
 from django_durable.exceptions import Deduplicated, InvalidOption, WorkflowCancelled
 from django_durable.health.invariants import violations
 from django_durable.models import Turn, WorkflowStatus

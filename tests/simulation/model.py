@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from psycopg.sql import quote
 
-from django_durable import sql
 from django_durable.core.states import ACTIVE, FINAL, PARKED
+from django_durable.database import sql
 from django_durable.health import invariants
 from django_durable.payloads import serializer
 from django_durable.runs.refusals import STAND_IN

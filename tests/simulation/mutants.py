@@ -8,9 +8,8 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from django_durable import sql
 from django_durable.claims import rates
-from django_durable.database import locks, statements
+from django_durable.database import locks, sql, statements
 from django_durable.models import limit
 from django_durable.runs import enqueue, refusals, turns
 from django_durable.runs.ownership import Witnesses

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from django_durable import sql
+from django_durable.database import sql
 
 Break = Callable[[Any], None]  # is given pytest's monkeypatch
 

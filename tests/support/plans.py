@@ -135,7 +135,7 @@ def explain(name: str, wanted: Wanted, places: dict[str, Any], *, is_general: bo
     """Run the statement, sorts forbidden if it is sent so, and undo it."""
     from django.db import connection, transaction
 
-    from django_durable import sql
+    from django_durable.database import sql
     from django_durable.database.prepared import Prepared
 
     text = sql.load(name)

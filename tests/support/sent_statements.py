@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 from typing import Any
 
-from django_durable import sql
+from django_durable.database import sql
 
 BY_PLAN = re.compile(r"EXECUTE durable_(\w+)_\d+\b")
 
