@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from django_durable import api, old_paths
+from django_durable import api
 from django_durable.api import *  # noqa: F403 (the names in api.__all__)
+from django_durable.core import old_paths
 from django_durable.core.options import Options
 from django_durable.core.states import Status
 from django_durable.decorators import step, workflow

@@ -86,7 +86,7 @@ def test_the_system_check_reports_prefork_settings_only_if_the_platform_cannot_f
     config = {"worker_pool": "prefork", "worker_concurrency": 2, "task_time_limit": 60}
     app.conf.update(config)
     assert check() == ""
-    monkeypatch.setattr("django_durable.integration.can_fork", lambda: False)
+    monkeypatch.setattr("django_durable.contrib.integration.can_fork", lambda: False)
     assert [name for name in config if name in check()] == list(config)
 
 

@@ -526,7 +526,7 @@ def test_drain_runs_a_task_with_a_time_limit_in_the_test_process():
 
 @pytest.mark.django_db(transaction=True)
 def test_a_time_limit_is_ignored_with_a_warning_if_the_platform_cannot_fork(monkeypatch, caplog):
-    monkeypatch.setattr("django_durable.integration.can_fork", lambda: False)
+    monkeypatch.setattr("django_durable.contrib.integration.can_fork", lambda: False)
     echo.apply_async([1], time_limit=61)
     call_command("run_queues", "--burst")
     assert (calls, "time limits are ignored" in caplog.text) == ([1], True)

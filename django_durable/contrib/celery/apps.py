@@ -25,11 +25,11 @@ class CeleryConfig(AppConfig):
         from celery.signals import beat_init, task_prerun, worker_init
 
         # These need the models.
-        from django_durable import integration
+        from django_durable.contrib import integration
         from django_durable.contrib.celery import checks, privacy, worker
         from django_durable.contrib.celery.executing import pool, replacements
         from django_durable.contrib.celery.sending import beat
-        from django_durable.integration import adapters
+        from django_durable.contrib.integration import adapters
 
         for app in project.list_apps():
             transport.ignore_broker_url(app)

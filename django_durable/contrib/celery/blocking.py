@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import partial, wraps
 from typing import ParamSpec, TypeVar
 
-from django_durable.integration import call_on_thread, call_package_code
+from django_durable.contrib.integration import call_on_thread, call_package_code
 
 __all__ = ["allow_on_event_loop", "call_on_thread", "is_on_event_loop"]
 

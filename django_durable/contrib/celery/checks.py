@@ -22,7 +22,8 @@ from kombu import Connection, Queue
 from kombu.common import Broadcast
 from kombu.transport.base import to_rabbitmq_queue_arguments
 
-from django_durable import Status, integration
+from django_durable import Status
+from django_durable.contrib import integration
 from django_durable.contrib.celery import gradual, project, support
 from django_durable.contrib.celery.executing import pool
 from django_durable.contrib.celery.executing.loading import list_receivers

@@ -15,7 +15,7 @@ from celery import states
 from celery.exceptions import SoftTimeLimitExceeded
 from django.db import connections
 
-from django_durable import integration
+from django_durable.contrib import integration
 from django_durable.contrib.celery.messages import Message
 from django_durable.contrib.celery.models import get_aliases, has_atomic_block
 

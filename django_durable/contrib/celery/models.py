@@ -9,7 +9,8 @@ from typing import Any, TypeVar
 from django.db import connections, models, router
 from django.db.models.functions import Now
 
-from django_durable import control, integration
+from django_durable import control
+from django_durable.contrib import integration
 
 M = TypeVar("M", bound=models.Model)
 

@@ -11,13 +11,13 @@ from typing import Any
 
 from celery.backends.base import DisabledBackend
 
-from django_durable import integration
+from django_durable.contrib import integration
 from django_durable.contrib.celery.executing import attempts, limits, outcomes, revocations
 from django_durable.contrib.celery.executing.runs import report_ending, run_task
 from django_durable.contrib.celery.messages import DESCRIPTIONS, Message
 from django_durable.contrib.celery.models import ChordMember, get_rows
 from django_durable.contrib.celery.project import get_app
-from django_durable.integration import Dependents, PlainCall
+from django_durable.contrib.integration import Dependents, PlainCall
 from django_durable.models import WorkflowStatus
 
 JSON_STRING = r'"((?:[^"\\]|\\.)*)"'

@@ -10,7 +10,7 @@ from typing import Any
 from celery import signals
 from celery.utils.nodenames import gethostname
 
-from django_durable import integration
+from django_durable.contrib import integration
 from django_durable.contrib.celery import checks, support
 from django_durable.contrib.celery.executing import limits, pool, runs
 from django_durable.contrib.celery.executing.loading import import_tasks

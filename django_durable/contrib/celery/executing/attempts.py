@@ -20,7 +20,8 @@ from celery.app.task import Context
 from celery.exceptions import Reject, Retry, TimeLimitExceeded, WorkerLostError
 from celery.utils.nodenames import default_nodename
 
-from django_durable import Cancel, control, integration, step
+from django_durable import Cancel, control, step
+from django_durable.contrib import integration
 from django_durable.contrib.celery.context import (
     Attempt,
     AttemptRecord,

@@ -9,7 +9,8 @@ from typing import Any
 
 from celery.utils.time import rate
 
-from django_durable import control, integration
+from django_durable import control
+from django_durable.contrib import integration
 from django_durable.contrib.celery.project import get_app
 from django_durable.models import Limit
 

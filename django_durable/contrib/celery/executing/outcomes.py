@@ -26,7 +26,7 @@ from celery.exceptions import Retry, TimeLimitExceeded
 from celery.local import Proxy
 from celery.utils.saferepr import saferepr
 
-from django_durable import integration
+from django_durable.contrib import integration
 from django_durable.contrib.celery.blocking import allow_on_event_loop, is_on_event_loop
 from django_durable.contrib.celery.context import (
     Attempt,

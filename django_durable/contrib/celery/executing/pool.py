@@ -7,7 +7,7 @@ from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
 
-from django_durable import integration
+from django_durable.contrib import integration
 from django_durable.contrib.celery.project import get_app, is_set, uses_adapter
 
 PREFORK = ("prefork", "processes", "celery.concurrency.prefork:TaskPool")

@@ -9,7 +9,7 @@ from celery.app import trace
 from celery.app.task import Context
 from celery.exceptions import Retry, TimeLimitExceeded, WorkerLostError
 
-from django_durable import integration
+from django_durable.contrib import integration
 from django_durable.contrib.celery.context import Attempt, AttemptRecord, describe_retry, keep_trying
 from django_durable.contrib.celery.messages import Message
 

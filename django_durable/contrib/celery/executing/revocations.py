@@ -11,7 +11,8 @@ from celery.worker.state import REVOKE_EXPIRES
 from django.db import Error
 from django.db.models.functions import Now
 
-from django_durable import Status, control, integration
+from django_durable import Status, control
+from django_durable.contrib import integration
 from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.executing.limits import get_time_limits
 from django_durable.contrib.celery.executing.pool import asks_for_prefork

@@ -25,7 +25,8 @@ from celery.utils.time import maybe_timedelta
 from django.db import Error
 from kombu.exceptions import SerializationError, SerializerNotInstalled
 
-from django_durable import continue_as_new, control, integration, sleep, step, workflow
+from django_durable import continue_as_new, control, sleep, step, workflow
+from django_durable.contrib import integration
 from django_durable.contrib.celery.context import (
     Attempt,
     AttemptRecord,

@@ -19,7 +19,7 @@ from django.db.models import F
 from django.db.models.functions import Now
 from kombu.utils.encoding import bytes_to_str, ensure_bytes
 
-from django_durable import integration
+from django_durable.contrib import integration
 from django_durable.contrib.celery import project
 from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
 from django_durable.contrib.celery.context import (

@@ -16,7 +16,8 @@ from celery.local import Proxy
 from django.db import connections
 from django.db.models import Func
 
-from django_durable import control, integration
+from django_durable import control
+from django_durable.contrib import integration
 from django_durable.contrib.celery.models import has_atomic_block
 from django_durable.models import WorkflowStatus
 

@@ -14,7 +14,7 @@ from kombu.serialization import dumps, loads
 from kombu.transport import virtual
 from kombu.transport.virtual.base import queue_declare_ok_t
 
-from django_durable import integration
+from django_durable.contrib import integration
 from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.context import keep_trying
 from django_durable.contrib.celery.executing import runs

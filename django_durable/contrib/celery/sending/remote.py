@@ -28,7 +28,7 @@ from django_durable.contrib.celery.executing.loading import import_tasks
 from django_durable.contrib.celery.messages import Message
 from django_durable.contrib.celery.models import Result, get_rows, has_atomic_block
 from django_durable.contrib.celery.project import get_app
-from django_durable.integration import decode_call
+from django_durable.contrib.integration import decode_call
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.workflows.calls.handle import Handle
 

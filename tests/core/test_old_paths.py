@@ -9,7 +9,8 @@ from importlib import import_module
 import pytest
 
 import django_durable
-from django_durable import Status, old_paths
+from django_durable import Status
+from django_durable.core import old_paths
 from django_durable.payloads import serializer
 
 FORMER = [
