@@ -1,4 +1,18 @@
-"""Durable workflows and queues for Django, stored in the project's own PostgreSQL database."""
+"""Durable workflows and queues for Django, stored in the project's own PostgreSQL database.
+
+The public names are imported below, or are in the modules that the manual names. The engine's layers are,
+from the outermost inward (see docs/architecture.md):
+
+    worker/      The process of `run_queues`. It claims runs, gives them slots and commits their writes.
+    workflows/   Executes one run. It replays the history, and records each new step or other durable call.
+    runs/        Changes runs in the database, and explains in `reasons/` why one is waiting.
+    claims/      Takes runs from a queue, in the order that `planner/` chooses.
+    models/      The tables.
+    database/    Connections, outages, and all the SQL.
+    payloads/    Serializes values and exceptions.
+
+`inspection/` shows what a run did, `health/` finds work that is stuck, and `checks` examines the settings.
+"""
 
 from __future__ import annotations
 
