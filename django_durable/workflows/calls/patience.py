@@ -1,13 +1,15 @@
 """Decides how long a waiting run keeps its worker slot before it is suspended.
 
-Each suspension costs a replay. So a run keeps its slot in three cases:
+Each suspension costs a replay, so a run keeps its slot in these cases:
 
-* The wait ends within DURABLE["SUSPEND_AFTER"], as a short sleep does: `get_longest_pause()`.
+* The wait ends within DURABLE["SUSPEND_AFTER"]: `get_longest_pause()`. Steps apply the same setting to their
+  retries, snoozes and rate limits.
 * A sync workflow calls `recv()` right after `send()`, and probably expects a reply: `get_reply_time()`.
 * A parent awaits many children that are executing: `Patience`. A replay for each would take quadratic time.
+* Another task of an async workflow is still working; see `runtime.tasks`.
 
-An async workflow is suspended only once all its calls are waiting; see `runtime.tasks`. Code that waits
-inside a step can't be suspended, and gives up its slot instead; see `ThreadSlot`.
+A wait inside a step, or for the end of an outage, never suspends the run. If it is a wait for a lock or a
+Celery task, `ThreadSlot` decides whether another run may use the slot meanwhile.
 """
 
 from __future__ import annotations

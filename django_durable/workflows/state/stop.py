@@ -19,16 +19,16 @@ logger = logging.getLogger("django_durable.bodies")
 
 
 class Stop:
-    """Holds the exception that ends one call of a workflow function. The first reason stands.
+    """Holds the exception that ends one call of a workflow function.
 
     Every later durable call raises that exception, and so does `Body` if the function catches it and returns.
-    The reasons are:
+    The first reason stands, unless rejected children or a committed suspension make it void. The reasons are:
 
     * Superseded: the run was cancelled or taken over, or its worker is exiting.
     * DeadlinePassed: the run's deadline has passed.
     * Suspended and ContinuedAsNew: the run continues in a later execution.
     * WorkerStopping: an outage interrupted the run during a shutdown.
-    * An error that shows that the code doesn't fit the run, such as UnexpectedStep.
+    * An error that shows that the history can't be replayed, such as UnexpectedStep or Fail.
     * The error of a write that failed, such as ChildrenRejected.
     """
 
