@@ -43,6 +43,7 @@ from django_durable.payloads import serializer
 from django_durable.registry import workflows
 from django_durable.runs.tasks import BaseTaskDeclaration, find_task, send_finished_for_row
 from django_durable.runs.writes import ChildrenRejected, Ending
+from django_durable.workflows import undo  # noqa: F401 (Every worker knows this built-in workflow.)
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.faults import is_deploy_error
@@ -295,41 +296,18 @@ class Runner:
         """
         run = execution.run
         declaration = workflows.get(run.name)
-        is_async = declaration.is_async
-        blocking = in_thread if is_async else _on_this_thread
-        read = partial(self._read, run, with_topics=is_async)
+        blocking = in_thread if declaration.is_async else _on_this_thread
+        call_body = _call_async_body if declaration.is_async else _call_sync_body
+        read = partial(self._read, run, with_topics=declaration.is_async)
         retries = UserCodeRetryState(self.using, f"run {run.name} {run.id}")
         history: History = {}
         topics = None
         if run.has_history:
             history, topics = await blocking(partial(read, execution.history))
         while not execution.is_stopped:
-            context = execution.begin_body(history, self.host, is_async=is_async)
+            context = execution.begin_body(history, self.host, is_async=declaration.is_async)
             context.mailbox.topics = topics
-            if is_async and not isinstance(asyncio.get_running_loop(), WorkflowLoop):
-                context.branches.is_on_other_loop = True
-                if context.deliveries.timers.has_expired_record():
-                    raise OwnLoopNeeded
-            body = Body(context, declaration)
-            value = None
-            error = None
-            try:
-                if is_outdated(context, declaration):
-                    await blocking(partial(bring_up_to_date, context, declaration))
-                with execution:
-                    value = await body.acall() if is_async else body.call()
-            except BaseException as raised:
-                error = raised
-            try:
-                if isinstance(error, Suspended) and context.branches.has_other_timers:
-                    raise OwnLoopNeeded
-                tag = context.run.serialization
-                if not is_async or (error is None and serializer.is_plain(value, tag)):
-                    outcome = conclude(body, value, error, retries)
-                else:
-                    outcome = await in_thread(partial(conclude, body, value, error, retries))
-            finally:
-                del error  # Break the reference cycle between this frame and the traceback.
+            outcome = await call_body(execution, Body(context, declaration), retries)
             if outcome is not None:
                 return outcome
             # Replay at once: an outage interrupted the function, its wait ended before the run could be
@@ -407,6 +385,41 @@ class Runner:
             logger.error("Could not send task_finished for %s without a connection", execution.run.id)
         finally:
             execution.written(was_owned)
+
+
+async def _call_sync_body(execution: Execution, body: Body, retries: UserCodeRetryState) -> Outcome | None:
+    try:
+        if is_outdated(body.context, body.declaration):
+            bring_up_to_date(body.context, body.declaration)
+        with execution:
+            value = body.call()
+    except BaseException as error:
+        return conclude(body, None, error, retries)
+    return conclude(body, value, None, retries)
+
+
+async def _call_async_body(execution: Execution, body: Body, retries: UserCodeRetryState) -> Outcome | None:
+    context = body.context
+    context.branches.is_on_other_loop = not isinstance(asyncio.get_running_loop(), WorkflowLoop)
+    if context.branches.is_on_other_loop and context.deliveries.timers.has_expired_record():
+        raise OwnLoopNeeded
+    value = None
+    error = None
+    try:
+        if is_outdated(context, body.declaration):
+            await in_thread(partial(bring_up_to_date, context, body.declaration))
+        with execution:
+            value = await body.acall()
+    except BaseException as raised:
+        error = raised
+    try:
+        if context.branches.has_other_timers and isinstance(error, Suspended):
+            raise OwnLoopNeeded
+        if error is None and serializer.is_plain(value, context.run.serialization):
+            return conclude(body, value, None, retries)
+        return await in_thread(partial(conclude, body, value, error, retries))
+    finally:
+        del error  # Break the reference cycle between this frame and the traceback.
 
 
 async def _on_this_thread(work: Callable[[], R]) -> R:

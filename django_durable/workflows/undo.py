@@ -128,3 +128,4 @@ def _find_step(path: str) -> StepDeclaration:
 declaration = WorkflowDeclaration(
     name=UNDO_WORKFLOW, function=undo_steps, origin=__name__, options=Options(), retries=RetryPolicy()
 )
+registry.workflows.add(declaration)

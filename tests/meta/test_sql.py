@@ -36,7 +36,7 @@ def _complaints(module: Module) -> Iterator[str]:
     for node in ast.walk(module.tree):
         if isinstance(node, ast.Constant) and isinstance(node.value, str) and node not in prose:
             if SQL.match(node.value):
-                yield f"{module.place}:{node.lineno}: a statement belongs in {PACKAGE}/sql/"
+                yield f"{module.place}:{node.lineno}: a statement belongs in {PACKAGE}/database/sql/"
         elif isinstance(node, ast.Call) and _called(node) in RAW and not runs_sql:
             yield f"{module.place}:{node.lineno}: {_called(node)}() is for {', '.join(RUNS_SQL)}"
 
@@ -58,7 +58,7 @@ def mute_statements(root: Path) -> list[str]:
 
     A fragment, which is part of statements, need only say what it is for.
     """
-    folder = root / PACKAGE / "sql"
+    folder = root / PACKAGE / "database" / "sql"
     found = []
     for path in sorted(folder.rglob("*.sql")):
         text = path.read_text()
@@ -87,7 +87,7 @@ def _header(text: str) -> list[str]:
 
 def loose_fragments(root: Path) -> list[str]:
     """Fragments that no statement takes, and those taken that do not exist."""
-    folder = root / PACKAGE / "sql"
+    folder = root / PACKAGE / "database" / "sql"
     texts = [path.read_text() for path in folder.rglob("*.sql")]
     taken = {name for text in texts for name in re.findall(r"\{\{(\w+)[\w. ]*\}\}", text)}
     return sorted(

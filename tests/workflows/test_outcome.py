@@ -464,3 +464,17 @@ def test_an_unreadable_recorded_error_is_raised_as_step_failed_with_its_raw_text
     drain()
     assert run.status == Status.SUCCESS
     assert "not even JSON" in caught[0]
+
+
+def test_a_backoff_function_can_log_the_exception_of_a_sync_workflow(db, drain, caplog):
+    def backoff(*_):
+        logging.getLogger("shop").exception("Retrying")
+        return 1000
+
+    @workflow(name="outcomes.logs_in_backoff", max_attempts=2, backoff=backoff)
+    def fails():
+        raise ValueError("boom")
+
+    fails.enqueue()
+    drain()
+    assert [record.exc_info[0] for record in caplog.records if record.name == "shop"] == [ValueError]

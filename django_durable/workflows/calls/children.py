@@ -110,7 +110,7 @@ def enqueue_unrecorded(
     insert = partial(enqueue_runs.enqueue_one, name, options, given, headers=headers, **kept)
     caller = None if context is None else context.run.id
     if context is not None and options.follows_or_replaces:
-        context.awaited.may_have_successor = True
+        context.journal.may_have_successor = True
     return guarded(
         lambda: resolve_duplicate(insert, name, options, given, headers=headers, caller=caller),
         own_row_first=not options.follows_or_replaces,
@@ -130,7 +130,7 @@ def enqueue_from_body(
     given = enqueue_runs.encoded(name, call)
     run = context.run
     if options.follows_or_replaces:
-        context.awaited.may_have_successor = True
+        context.journal.may_have_successor = True
     if options.on_duplicate == "follow":
         # Many callers share this run, so it gets no parent with which it could be cancelled.
         kept["using"] = routing.for_enqueue(options.queue, from_body=True)

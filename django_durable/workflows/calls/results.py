@@ -213,7 +213,7 @@ def find_runs_behind(
     # when another run follows it, which may have happened since.
     headers = context.run.headers
     if not (
-        context.awaited.may_have_successor or (TURN_HEADER in headers and TURN_HEADER in json.loads(headers))
+        context.journal.may_have_successor or (TURN_HEADER in headers and TURN_HEADER in json.loads(headers))
     ):
         return {}
     context.journal.await_children()

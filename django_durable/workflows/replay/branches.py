@@ -52,7 +52,7 @@ class OrderedFuture(NamedHash, asyncio.Future[Any]):
     """A future that a workflow function has created, for example with `asyncio.shield()`."""
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, weakref_slot=True)
 class Branches:
     """Tracks the asyncio tasks of an async workflow, and what their durable calls are waiting for."""
 

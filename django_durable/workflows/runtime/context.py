@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, NamedTuple
+from weakref import proxy
 
 from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
@@ -132,7 +133,8 @@ class WorkflowContext:
     @cached_property
     def deliveries(self) -> ResultOrder:
         self.branches.may_race = True
-        return ResultOrder(self.journal, self.numbering, self.branches)
+        # Its parts refer to each other, so strong references would keep the run's arguments in memory.
+        return ResultOrder(proxy(self.journal), self.numbering, proxy(self.branches))
 
     @cached_property
     def fit(self) -> Fit:

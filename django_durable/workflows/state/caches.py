@@ -30,9 +30,6 @@ class AwaitedRuns:
         self.recorded: set[int] = set()  # the steps of the results that branches have recorded
         self.replayed_starts = 0  # how many runs the replayed enqueues had started
         self.has_new_starts = False  # whether this execution has enqueued further runs
-        # Whether the run has used on_duplicate="follow" or "replace". If it passed its own deduplication id,
-        # the new run can't start until this one has ended.
-        self.may_have_successor = False
         self._positions: dict[str, int] = {}
         self._last_call = 0
 

@@ -1,7 +1,7 @@
 """Holds a run's history, and writes to it on behalf of the workflow function.
 
-Only the execution that holds the run's claim may write. Each write carries the claim's `Fence`, which
-`runs.batch` checks under the run's row lock. After a cancel or a takeover, it fails with Superseded.
+Each write carries the `Fence` of the execution's claim, which `runs.batch` checks under the run's row lock.
+After a cancel or a takeover, the write fails with Superseded. docs/architecture.md lists the other writers.
 """
 
 from __future__ import annotations
@@ -50,6 +50,9 @@ class Journal:
         self.pending_write: Receipt | None = None
         self.commit_order: CommitOrder | None = None  # None until an async workflow executes concurrent calls
         self.batches_children = True  # False once a batch has rejected children of this run
+        # Whether the run has used on_duplicate="follow" or "replace". If it passed its own deduplication id,
+        # the new run can't start until this one has ended.
+        self.may_have_successor = False
 
     @property
     def is_plain_task(self) -> bool:

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import threading
 import time
 
 import pytest
 
 from django_durable import Status, aprogress, arecv, asleep, control, keyed, send, step, workflow
+from django_durable.core.run import Run
 from django_durable.exceptions import CallLeftBehind
 from django_durable.models import StepOutput
 from django_durable.testing import drain as drain_all
@@ -454,3 +456,22 @@ def test_a_task_that_polls_with_sleep_zero_still_gets_the_result():
     run = spinning.enqueue()
     drain_all()
     assert run.result() == "done"
+
+
+def test_a_run_with_concurrent_calls_is_freed_without_the_garbage_collector(drain):
+    @step
+    async def echo(value):
+        return value
+
+    @workflow(name="result_order.freed")
+    async def gathers():
+        await asyncio.gather(echo(1), echo(2))
+
+    run = gathers.enqueue()
+    gc.disable()
+    try:
+        drain()
+        assert [each for each in gc.get_objects() if type(each) is Run and each.id == run.id] == []
+    finally:
+        gc.enable()
+    assert run.status == Status.SUCCESS
