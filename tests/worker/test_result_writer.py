@@ -84,6 +84,19 @@ def test_all_waiting_outcomes_are_written_in_one_statement(desk, django_assert_n
     assert {held for _, held in desk.told} == {True}
 
 
+def test_a_busy_result_writer_saves_step_results_before_run_outcomes(desk, monkeypatch):
+    monkeypatch.setattr("django_durable.worker.services.writer.OUTCOME_INTERVAL", LONGEST)
+    stepping, ended = claimed(2)
+    desk.writer.write()
+    desk.end(ended)
+    receipt = submit(desk.writer, checkpoint(stepping))
+    desk.writer.write(is_busy=True)
+    assert (receipt.is_done, desk.told, desk.writer.backlog) == (True, [], 1)
+    assert 0 < desk.writer.due_in <= LONGEST
+    desk.writer.write(is_busy=True)  # No body is waiting now.
+    assert desk.told == [(ended.id, True)]
+
+
 def test_a_checkpoint_call_returns_only_after_its_row_is_committed(desk):
     (run,) = claimed(1)
     waiting = desk.checkpoint(run)

@@ -87,7 +87,7 @@ class WorkerLoop(Service):
         batch_claim = BatchClaim(self.poller, self._claim_ahead, self.writer.using)
         self._last_batch_claim = batch_claim
         try:
-            self.writer.write(batch_claim.send_with)
+            self.writer.write(batch_claim.send_with, is_busy=bool(self.slots.unstarted))
             if batch_claim.committed is None and self.writer.has_receivers():
                 batch_claim.send_with(())  # With signal receivers, the claim needs its own transaction.
         finally:

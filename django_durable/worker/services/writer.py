@@ -13,6 +13,7 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
+from itertools import filterfalse
 from typing import Any
 
 from django.db import Error, InterfaceError, OperationalError
@@ -33,6 +34,7 @@ from django_durable.worker.services.base import Service
 
 MAX_FAILURES = 3  # A write that fails this often on its own cannot be stored.
 LAST_RESORT = Deferred(60.0, keeps_position=True)  # for a run whose failure cannot be stored either
+OUTCOME_INTERVAL = 0.025  # seconds for which a busy worker may collect outcomes
 SPARE = 1.0  # seconds of a shutdown that are reserved for other work, rather than spent on locked rows
 
 logger = logging.getLogger("django_durable.worker")
@@ -70,6 +72,8 @@ class ResultWriter(Writer, Service):
         self.expect_work = expect_work
         self._queue: deque[Receipt] = deque()
         self._batch: list[Receipt] = []
+        self._held: list[Receipt] = []  # outcomes that wait for a later batch
+        self._outcomes_due = 0.0
         self._postponed: dict[Fence, Postponed] = {}
         # The errors of writes that a run didn't wait for. Its later writes must not overtake them.
         self._failed: dict[Fence, BaseException] = {}
@@ -100,25 +104,30 @@ class ResultWriter(Writer, Service):
         # Copy the dictionary, because other threads call this too.
         postponed = sum(len(each.receipts) for each in self._postponed.copy().values())
         has_reports = self.reporter.due_in == 0
-        return len(self._queue) + len(self._batch) + postponed + has_reports
+        return len(self._queue) + len(self._batch) + len(self._held) + postponed + has_reports
 
     @property
     def due_in(self) -> float:
         """Seconds until there is something to write."""
         due = min((each.due for each in self._postponed.values() if each.receipts), default=math.inf)
+        if self._held:
+            due = min(due, self._outcomes_due)
         return 0.0 if self._queue else min(max(due - time.monotonic(), 0.0), self.reporter.due_in)
 
     def tick(self) -> float:
         self.write()
         return self.due_in
 
-    def write(self, send: Send | None = None) -> None:
+    def write(self, send: Send | None = None, *, is_busy: bool = False) -> None:
         """Commit the pending writes in batches, except those that are waiting for a later retry.
 
         If given, the function `send` executes the last batch, and may claim runs in the same transaction.
         """
+        # Outcomes make a batch much slower, so keep them out of most batches that runs are waiting for.
+        # Do so only if the worker has more runs than slots (`is_busy`).
+        may_hold = is_busy and time.monotonic() < self._outcomes_due
         self._is_closed = False
-        self._flush(send)
+        self._flush(send, holds_outcomes=may_hold and not all(map(_is_success, self._queue.copy())))
 
     def give_up_at(self, instant: float) -> None:
         """Set the monotonic time at which `finish` stops retrying writes."""
@@ -150,11 +159,15 @@ class ResultWriter(Writer, Service):
         for receipt in left:
             self._finish(receipt, error=Superseded(receipt.fence))
 
-    def _flush(self, send: Send | None = None) -> None:
+    def _flush(self, send: Send | None = None, *, holds_outcomes: bool = False) -> None:
         """Send the writes that are due. After a database error, queue the unsent ones again and raise."""
         self.reporter.write()
         now = time.monotonic()
         recipients = _list_recipients(self._queue.copy()) if self._postponed else ()
+        if not holds_outcomes:
+            self._queue.extendleft(reversed(self._held))
+            self._held = []
+            self._outcomes_due = now + OUTCOME_INTERVAL
         for fence, postponed in self._postponed.items():
             # A run that is waiting for a message takes it in the batch that sends it.
             if postponed.due <= now or fence.workflow_id in recipients:
@@ -163,6 +176,9 @@ class ResultWriter(Writer, Service):
         left = len(self._queue)
         while left:
             left -= self._take(left)
+            if holds_outcomes:
+                self._held += filter(_is_success, self._batch)
+                self._batch = list(filterfalse(_is_success, self._batch))
             try:
                 self._send(self._batch, None if left else send)
             except BaseException:
@@ -320,6 +336,10 @@ class ResultWriter(Writer, Service):
                 self.expect_work(queue, count)
             elif count:
                 notify_workers(self.using)
+
+
+def _is_success(receipt: Receipt) -> bool:
+    return type(receipt.write) is Ending and type(receipt.write.outcome) is Completed
 
 
 def _list_recipients(receipts: Iterable[Receipt]) -> set[str]:
