@@ -352,6 +352,14 @@ class BoundStep(functools.partial[Any]):
         return self.func.acall(*self.args, *args, **kwargs)  # type: ignore[attr-defined]
 
 
+@functools.cache
+def _import_call_step() -> Callable[..., Any]:
+    """Import `call_step`, which needs the models. An import statement would slow down every step."""
+    from django_durable.workflows.steps.call import call_step
+
+    return call_step
+
+
 class Step(Generic[P, R]):
     """A function decorated with `@step`. Its result is recorded only when a workflow function calls it."""
 
@@ -386,9 +394,7 @@ class Step(Generic[P, R]):
 
             result = call_unrecorded(self.declaration, args, kwargs)
         else:
-            from django_durable.workflows.steps.call import call_step
-
-            result = call_step(context, self.declaration, args, kwargs)
+            result = _import_call_step()(context, self.declaration, args, kwargs)
         return result
 
     @overload

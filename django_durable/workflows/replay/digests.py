@@ -40,7 +40,7 @@ class OutlinedCall(NamedTuple):
         parts = list(chain.from_iterable(self.args))
         for name in sorted(self.kwargs):
             parts += [f"{name}=", *self.kwargs[name]]
-        hasher = hmac.new(_derive_key(secret), digestmod="sha256")
+        hasher = _build_hasher(secret).copy()
         # The first half of a digest tells whether it can be compared with another. That prevents false alarms
         # after a change of SECRET_KEY, of the run's id (which may be an argument, and differs in a fork), or
         # of the number of values that can't be compared, such as unsaved model instances. It also sets apart
@@ -98,5 +98,5 @@ def _list_secrets() -> list[str | bytes]:
 
 
 @lru_cache
-def _derive_key(secret: str | bytes) -> bytes:
-    return salted_hmac(SALT, "", secret, algorithm="sha256").digest()
+def _build_hasher(secret: str | bytes) -> hmac.HMAC:
+    return hmac.new(salted_hmac(SALT, "", secret, algorithm="sha256").digest(), digestmod="sha256")
