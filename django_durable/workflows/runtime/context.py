@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 from weakref import proxy
 
 from django.db import connections
@@ -27,7 +27,7 @@ from django_durable.workflows.replay.branches import Branches, SyncBodyTasks
 from django_durable.workflows.replay.fit import Fit, build_mismatch
 from django_durable.workflows.replay.legacy import CompatibleNumbering
 from django_durable.workflows.replay.numbering import current_task
-from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light
+from django_durable.workflows.replay.records import NonBlocking, Operation, is_light
 from django_durable.workflows.replay.result_order import ResultOrder
 from django_durable.workflows.state.activity import Activity
 from django_durable.workflows.state.caches import AwaitedRuns, Mailbox, Throttles, WaitingCalls
@@ -228,13 +228,6 @@ class WorkflowContext:
         rows = [self.history.get(number) for number in numbers or [self.numbering.last]]
         is_replay = all(row is not None and row.error is None and is_light(row) for row in rows)
         return NonBlocking(operation) if is_replay else operation
-
-    def unwrap(self, result: Any) -> Any:
-        """Return the value of a durable call, or raise its error."""
-        if isinstance(result, Raised):
-            self.record_failure(*result)
-            raise result.error
-        return result
 
     def record_failure(self, error: BaseException, steps: tuple[int, ...]) -> None:
         self.failures.add(error, self.numbering.ordinals(steps), self.journal.calls)

@@ -72,11 +72,12 @@ class _Finished:
 
 
 def _unwrap(context: WorkflowContext | None, result: Any) -> Any:
+    """Return the value of a durable call, or raise its error."""
+    if not isinstance(result, Raised):
+        return result
     if context is not None:
-        return context.unwrap(result)
-    if isinstance(result, Raised):
-        raise result.error
-    return result
+        context.record_failure(*result)
+    raise result.error
 
 
 def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = False, instead: str = "") -> Any:
@@ -268,7 +269,7 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
         branches.check_end()
         raise
     else:
-        return context.unwrap(result)
+        return _unwrap(context, result)
     finally:
         function_here.reset(token)
         branches.running -= 1

@@ -59,10 +59,6 @@ class Journal:
         """Whether this is a Django task that has at most enqueued others, and so is never replayed."""
         return self.calls == self.enqueues and workflows.get(self.run.name).may_do_without_steps
 
-    @property
-    def has_pending_children(self) -> bool:
-        return self.pending_write is not None and type(self.pending_write.write) is Children
-
     def estimate_time(self) -> float:
         """Return a Unix time that is a little before the database's current time, without a query."""
         return self.run.started_us / 1_000_000 + time.monotonic() - self.claimed_at
@@ -139,7 +135,7 @@ class Journal:
 
         Until then, their insert may still be rejected because their ids already exist.
         """
-        if self.has_pending_children:
+        if self.pending_write is not None and type(self.pending_write.write) is Children:
             self.await_writes()
 
     def await_commit(self, receipt: Receipt) -> None:
