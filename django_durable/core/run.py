@@ -102,6 +102,15 @@ END_OF_PAUSE = "the end of a pause"
 ANOTHER_WORKER = "another worker, because this one is stopping"
 
 
+class Awaited(NamedTuple):
+    """What a call such as recv() waits for, apart from its timeout."""
+
+    mailboxes: Sequence[str] = ()
+    events: Sequence[tuple[str, str]] = ()  # (run id, key)
+    runs: Sequence[str] = ()
+    needs_all: bool = False  # whether the call waits for all of these things, instead of for the first
+
+
 class Wait(NamedTuple):
     """The messages, events or other runs that a run is waiting for. Any one of them ends the wait.
 

@@ -410,9 +410,8 @@ def _find_write(rejected: RejectedWrites, context: ReplayContext) -> Divergence 
     if not rejected.statements:
         return None
     cause = f"the workflow function writes to the database or locks rows ({rejected.statements[0]} ...)"
-    details = (
-        f"after call {context.journal.calls} {cause}, which a replay does not allow. Move that into a step"
-    )
+    calls = context.journal.calls
+    details = f"after call {calls} {cause}, which a replay does not allow. Move that into a step"
     return Divergence(cause, details)
 
 

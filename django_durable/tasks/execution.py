@@ -74,12 +74,7 @@ from django_durable.workflows.processes.channel import Target
 from django_durable.workflows.processes.isolated import acall_in_process, call_in_process
 from django_durable.workflows.processes.process import convert_soft_timeout
 from django_durable.workflows.runtime import hosting
-from django_durable.workflows.runtime.context import (
-    StepContext,
-    WorkflowContext,
-    running_workflow,
-    step_here,
-)
+from django_durable.workflows.runtime.context import StepContext, WorkflowContext, running_workflow, step_here
 from django_durable.workflows.runtime.hooks import around_steps, is_eager
 
 STEP_NOT_RECORDED = (

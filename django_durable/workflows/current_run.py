@@ -88,7 +88,8 @@ def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
     """
     context = get_run_context()
     remember_outage(error, context.using)  # A later blame() of this error must reach the same verdict.
-    fault = blame(error, context.run, context.using, context.host.stopping).fault
+    stopping = context.host.stopping if context.host.in_worker else None  # A task process can't see it.
+    fault = blame(error, context.run, context.using, stopping).fault
     return after_outage if fault is Fault.INFRASTRUCTURE else fault is not Fault.CODE
 
 

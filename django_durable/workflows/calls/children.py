@@ -18,6 +18,7 @@ from django.db import transaction
 from django_durable.core import validators
 from django_durable.core.options import Options
 from django_durable.core.record_names import DEBOUNCE, ENQUEUE, ENQUEUE_MANY
+from django_durable.core.run import Awaited
 from django_durable.database import routing, statements
 from django_durable.exceptions import Deduplicated, InvalidOption, OutsideWorkflow
 from django_durable.payloads.row_keys import build_row_keys
@@ -35,14 +36,7 @@ from django_durable.workflows.calls.enqueues import (
 )
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.calls.results import await_result
-from django_durable.workflows.replay.records import (
-    Awaited,
-    DurableCall,
-    Operation,
-    Raised,
-    at_once,
-    converted,
-)
+from django_durable.workflows.replay.records import DurableCall, Operation, Raised, at_once, converted
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,

@@ -13,7 +13,7 @@ from typing import Any
 from django.db import connections
 
 from django_durable.core.record_names import GET_EVENT, GET_EVENT_TIMER, SET_EVENT
-from django_durable.core.run import Wait
+from django_durable.core.run import Awaited, Wait
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
@@ -28,15 +28,7 @@ from django_durable.runs.writes import Change
 from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
-from django_durable.workflows.replay.records import (
-    Awaited,
-    DurableCall,
-    OnLoop,
-    Operation,
-    Raised,
-    at_once,
-    replayed,
-)
+from django_durable.workflows.replay.records import DurableCall, OnLoop, Operation, Raised, at_once, replayed
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -152,9 +144,8 @@ def _get(
     until = None
 
     def poll(suspension: Wait | None) -> Any:
-        rows = base.commit_poll(
-            context, base.build_poll(context, "select_event", {"workflow": publisher, "key": key}), suspension
-        )
+        query = base.build_poll(context, "select_event", {"workflow": publisher, "key": key})
+        rows = base.commit_poll(context, query, suspension)
         if ends_with_run and not rows:
             raise WorkflowNotFound(publisher)
         is_over = ends_with_run and rows[0][0]

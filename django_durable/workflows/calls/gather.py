@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from django_durable import exceptions
 from django_durable.core.record_names import RESULT, WAIT_FIRST, WAIT_FIRST_TIMER
-from django_durable.core.run import Wait
+from django_durable.core.run import Awaited, Wait
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
@@ -29,7 +29,6 @@ from django_durable.workflows.calls.patience import Patience, get_poll_interval
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import (
-    Awaited,
     NonBlocking,
     Operation,
     Pause,

@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any
 
 from django_durable.core.record_names import RECV, RECV_TIMER, SEND
-from django_durable.core.run import Wait
+from django_durable.core.run import Awaited, Wait
 from django_durable.core.states import FINAL
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
@@ -27,7 +27,7 @@ from django_durable.workflows.calls.patience import get_reply_time
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_topics
-from django_durable.workflows.replay.records import Awaited, DurableCall, NonBlocking, Operation
+from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation
 from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, required
 
 TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one read of the topics

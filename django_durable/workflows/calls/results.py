@@ -17,7 +17,7 @@ from django_durable import exceptions
 from django_durable.conf import settings
 from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.record_names import RESULT, RESULT_TIMER
-from django_durable.core.run import Wait
+from django_durable.core.run import Awaited, Wait
 from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.database import statements, tenants
 from django_durable.database.querysets import unindexed
@@ -41,7 +41,6 @@ from django_durable.workflows.calls.sleep import (
 from django_durable.workflows.calls.watcher import Remaining, ResultCall, watch
 from django_durable.workflows.faults import check_awaited_error
 from django_durable.workflows.replay.records import (
-    Awaited,
     DurableCall,
     NonBlocking,
     OnLoop,
@@ -212,9 +211,8 @@ def find_runs_behind(
     # These headers were read when the run was claimed. A run without `ordered=True` gets TURN_HEADER only
     # when another run follows it, which may have happened since.
     headers = context.run.headers
-    if not (
-        context.journal.may_have_successor or (TURN_HEADER in headers and TURN_HEADER in json.loads(headers))
-    ):
+    has_turn = TURN_HEADER in headers and TURN_HEADER in json.loads(headers)
+    if not (context.journal.may_have_successor or has_turn):
         return {}
     context.journal.await_children()
     turns = Turn.objects.using(context.using)

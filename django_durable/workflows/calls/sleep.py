@@ -13,14 +13,14 @@ from typing import Any
 from django_durable.conf import settings
 from django_durable.core.record_names import SLEEP
 from django_durable.core.retry import Backoff
-from django_durable.core.run import Wait
+from django_durable.core.run import Awaited, Wait
 from django_durable.core.validators import check_duration
 from django_durable.database import clock
 from django_durable.database.retry import retry_on_outage
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Change
 from django_durable.workflows.calls.patience import get_longest_pause
-from django_durable.workflows.replay.records import Awaited, DurableCall, NonBlocking, Operation, Pause
+from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext, required
 from django_durable.workflows.runtime.hooks import observers
 

@@ -23,9 +23,9 @@ from typing import Any, NamedTuple, Protocol
 
 from django_durable import compat
 from django_durable.core.record_names import TIMERS
+from django_durable.core.run import Awaited
 from django_durable.exceptions import TooManyBranches, UncountedTask, UnorderedTask
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
-from django_durable.workflows.replay.records import Awaited
 
 LAST = (1 << 31) - 1  # the maximum of an integer column; no call has this number
 LONGEST_NAME = 200  # characters; a longer branch name is hashed

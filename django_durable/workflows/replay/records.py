@@ -8,7 +8,7 @@ the call's value, or a `Raised` tuple holding the call's exception.
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Generator, Sequence
+from collections.abc import Awaitable, Callable, Generator
 from functools import partial
 from hashlib import sha256
 from typing import Any, NamedTuple
@@ -69,15 +69,6 @@ class FromRecord(NamedTuple):
 
 
 DurableCall = Operation | NonBlocking | OnLoop | FromRecord
-
-
-class Awaited(NamedTuple):
-    """What a call such as recv() waits for, apart from its timeout."""
-
-    mailboxes: Sequence[str] = ()
-    events: Sequence[tuple[str, str]] = ()  # (run id, key)
-    runs: Sequence[str] = ()
-    needs_all: bool = False  # whether the call waits for all of these things, instead of for the first
 
 
 class Raised(NamedTuple):

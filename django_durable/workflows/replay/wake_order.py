@@ -15,11 +15,11 @@ from functools import partial
 from asgiref.sync import sync_to_async
 
 from django_durable.core.record_names import ENQUEUE, SLEEP, TIMERS
+from django_durable.core.run import Awaited
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import text_array
 from django_durable.workflows.replay.branches import Branches
-from django_durable.workflows.replay.records import Awaited
 from django_durable.workflows.replay.timers import Timers
 from django_durable.workflows.state.journal import Journal
 

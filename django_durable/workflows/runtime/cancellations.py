@@ -14,11 +14,11 @@ from typing import NamedTuple
 
 from django_durable.core.formats import ASYNCIO_HEADERS
 from django_durable.core.record_names import GIVEN_UP
+from django_durable.core.run import Awaited
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.fit import build_mismatch
-from django_durable.workflows.replay.records import Awaited
 from django_durable.workflows.replay.result_order import UNRECORDED
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.tasks import MARGIN, WorkflowTask
@@ -173,9 +173,8 @@ class CallCancellation(Cancellation):
         self.check()
         with context.deliveries.expecting_cancel(call.order):
             # Before version 0.7.0, timers weren't recorded, so one may take as long as it did originally.
-            await asyncio.sleep(
-                max(recorded["seconds"] - (time.monotonic() - context.activity.began), 0) + MARGIN
-            )
+            elapsed = time.monotonic() - context.activity.began
+            await asyncio.sleep(max(recorded["seconds"] - elapsed, 0) + MARGIN)
         context.check_live_call(call.number, GIVEN_UP)
         deletion = Change(context.fence, "delete_cancelled_call", {"step": record.step, "name": GIVEN_UP})
         await await_uncancellable(context.journal.commit_from_loop(deletion), self.note)

@@ -146,9 +146,8 @@ def _begin_async(
     finally:
         context.numbering.noted = None
     index = context.deliveries.take_index(numbers) if context.history else UNRECORDED
-    return _adrive(
-        context, begun, AsyncCall(call, numbers, index, context.numbering.noted_wait) if numbers else None
-    )
+    awaited = context.numbering.noted_wait
+    return _adrive(context, begun, AsyncCall(call, numbers, index, awaited) if numbers else None)
 
 
 def is_plain_call() -> bool:

@@ -284,11 +284,9 @@ def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> 
     If the function hasn't ended, warn only about the coroutines that it has discarded. It may still await the
     others.
     """
-    calls = [
-        (ref(call.coroutine), call.title, call.place)
-        for call in filter(_is_unawaited, context.activity.unawaited)
-    ]
-    context.activity.unawaited.clear()
+    tracked = context.activity.unawaited
+    calls = [(ref(call.coroutine), call.title, call.place) for call in filter(_is_unawaited, tracked)]
+    tracked.clear()
     for coroutine, title, place in calls:
         if has_ended or coroutine() is None:
             _warn_about_line(context, "never_awaited", NEVER_AWAITED, _describe_place(place), title)
@@ -315,9 +313,8 @@ def has_long_history(context: WorkflowContext) -> bool:
 
 
 def warn_about_long_replay(context: WorkflowContext) -> None:
-    warn_once(
-        context.run, "long_replay", LONG_REPLAY, len(context.history) + len(context.journal.timer_records)
-    )
+    length = len(context.history) + len(context.journal.timer_records)
+    warn_once(context.run, "long_replay", LONG_REPLAY, length)
 
 
 def _warn_about_line(context: WorkflowContext, event: str, message: str, line: str, *args: object) -> None:

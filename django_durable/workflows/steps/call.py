@@ -56,11 +56,7 @@ from django_durable.workflows.replay.records import (
     replayed,
 )
 from django_durable.workflows.runtime.cancellations import Cancellation
-from django_durable.workflows.runtime.context import (
-    StepContext,
-    WorkflowContext,
-    step_here,
-)
+from django_durable.workflows.runtime.context import StepContext, WorkflowContext, step_here
 from django_durable.workflows.runtime.driver import adrive, perform, record_loss
 from django_durable.workflows.runtime.gate import pass_gate
 from django_durable.workflows.runtime.guards import warn_about_arguments
