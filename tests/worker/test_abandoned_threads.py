@@ -49,7 +49,7 @@ def provider(worker):
 def wait_until_the_function_has_ended(worker):
     (execution,) = worker.slots.active.copy()
     deadline = time.monotonic() + LONGEST
-    while (context := execution.context) is None or not context.is_over:
+    while (context := execution.context) is None or not context.stop.has_returned:
         assert time.monotonic() < deadline
         assert not worker.outcomes
         time.sleep(0.005)
