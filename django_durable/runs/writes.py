@@ -118,13 +118,15 @@ class Receipt:
         "is_awaited",
         "is_blocked",
         "is_done",
+        "is_last",
         "write",
     )
 
-    def __init__(self, write: Write, *, is_awaited: bool = False) -> None:
+    def __init__(self, write: Write, *, is_awaited: bool = False, is_last: bool = False) -> None:
         self.write = write
         self.fence = write.fence
         self.is_awaited = is_awaited  # whether the caller does nothing else until it has the answer
+        self.is_last = is_last or type(write) is Ending  # whether no later call of the run will wait for it
         self.is_blocked = False  # whether a row that it needs has stayed locked
         self.is_done = False
         # For a step result or child runs, False means that an earlier try had already committed the write.

@@ -8,12 +8,14 @@ import pytest
 
 from django_durable import Status
 from django_durable.models import Queue, WorkflowStatus
+from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
 from django_durable.signals import transition
-from django_durable.worker.pool.slots import MAX_WAIT_FOR_SLOT, STALLED
+from django_durable.worker.pool.slots import MAX_WAIT_FOR_SLOT, STALLED, ClaimAhead
 from django_durable.worker.services.loop import WorkerLoop
+from django_durable.worker.services.writer import OUTCOME_INTERVAL
 from tests.support.still_clock import StillClock
-from tests.support.worker_jobs import claim_ready
+from tests.support.worker_jobs import claim_ready, submit
 from tests.worker.test_poller import POLLING, Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -78,6 +80,23 @@ def ahead(full: Full, monkeypatch, clock) -> None:
 def test_the_worker_claims_more_runs_than_it_has_slots_when_runs_are_quick(full, monkeypatch, clock):
     ahead(full, monkeypatch, clock)
     assert len(full.taken) > SLOTS
+
+
+def test_results_are_collected_while_runs_wait_for_slots_until_a_step_needs_its_commit(
+    full, monkeypatch, django_assert_num_queries
+):
+    monkeypatch.setattr(ClaimAhead, "keeps_slots_busy", True)
+    full.end(1)
+    with django_assert_num_queries(0):
+        assert full.tick() == OUTCOME_INTERVAL
+    full.wakes = 0
+    full.end(1)
+    assert full.wakes == 0
+    run = full.pool.owned[-1]
+    submit(full.writer, Checkpoint(run.id, run.token, 1, "step", "1", None, "json"))
+    assert full.wakes == 1
+    full.tick()
+    assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 2
 
 
 def test_runs_are_claimed_ahead_from_a_fair_queue_until_it_gets_a_limit(monkeypatch, clock, settings):

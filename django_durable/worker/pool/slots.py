@@ -506,6 +506,11 @@ class ClaimAhead:
         """Whether runs that were claimed ahead may still be waiting for a slot."""
         return self.claimed_at != math.inf
 
+    @property
+    def keeps_slots_busy(self) -> bool:
+        """Whether enough claimed runs are waiting for slots that the next claim isn't urgent."""
+        return self.has_runs and self.slots.unstarted > self.throughput.per_second * BATCH
+
     def release_stalled(self, now: float) -> float:
         """Requeue the claimed runs that are still waiting for a slot, if slots aren't becoming free in time.
 

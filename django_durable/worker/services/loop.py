@@ -5,7 +5,7 @@ until it is woken, and calls it again.
 
 One batch of runs executes while the results of the previous batch are written. When the queues have a
 backlog, the results are committed in one transaction with the next claim. If runs take only milliseconds, the
-worker also claims more runs than it has free slots, so that no slot is idle.
+worker also claims more runs than it has free slots, so that no slot is idle, and collects results briefly.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from django_durable.database.statements import Rows, Statement
 from django_durable.worker.pool.slots import ClaimAhead, Slots
 from django_durable.worker.services.base import Service
 from django_durable.worker.services.poller import CommittedClaim, Poller
-from django_durable.worker.services.writer import ResultWriter
+from django_durable.worker.services.writer import OUTCOME_INTERVAL, ResultWriter
 
 
 class WorkerLoop(Service):
@@ -32,6 +32,7 @@ class WorkerLoop(Service):
         self.slots = slots
         self._claim_ahead = ClaimAhead(slots)
         self._last_batch_claim: BatchClaim | None = None
+        self._is_gathering = False
         self._is_tick_requested = False  # by another thread, since the last tick began
 
     def tick(self) -> float:
@@ -40,6 +41,11 @@ class WorkerLoop(Service):
         Return the seconds that `ServiceThread` waits before it repeats the round, unless it is woken earlier.
         """
         self._is_tick_requested = False
+
+        # Let more results gather, but never twice in a row.
+        self._is_gathering = self._may_gather and not self._is_gathering
+        if self._is_gathering:
+            return OUTCOME_INTERVAL
 
         # Write the results. If a queue is known to have work, the same transaction claims from it.
         has_filled_slots = False
@@ -65,9 +71,14 @@ class WorkerLoop(Service):
     def finish(self) -> None:
         self.writer.finish()
 
+    @property
+    def _may_gather(self) -> bool:
+        is_urgent = self.writer.is_waited_for or self.writer.reporter.due_in == 0
+        return self._claim_ahead.keeps_slots_busy and not is_urgent
+
     def request_tick(self) -> None:
-        """Wake the worker's loop, so that it writes results and claims runs now."""
-        if self._is_tick_requested:
+        """Wake the worker's loop to write results and claim runs, unless it is collecting a larger batch."""
+        if self._is_tick_requested or (self._is_gathering and self._may_gather):
             return
         self._is_tick_requested = True
         self.wake()

@@ -70,6 +70,7 @@ class ResultWriter(Writer, Service):
         super().__init__(using, lambda: self.wake())
         self.wake = wake
         self.expect_work = expect_work
+        self.is_waited_for = False  # whether a workflow function may be waiting for one of the writes
         self._queue: deque[Receipt] = deque()
         self._batch: list[Receipt] = []
         self._held: list[Receipt] = []  # outcomes that wait for a later batch
@@ -89,6 +90,8 @@ class ResultWriter(Writer, Service):
                 receipt.finish(error=Superseded(receipt.fence))
         elif receipts:
             self._queue.extend(receipts)
+            if receipts[0].is_awaited or not receipts[0].is_last:
+                self.is_waited_for = True
             self.wake()
 
     def exit_if_forked(self) -> None:
@@ -125,9 +128,10 @@ class ResultWriter(Writer, Service):
         """
         # Outcomes make a batch much slower, so keep them out of most batches that runs are waiting for.
         # Do so only if the worker has more runs than slots (`is_busy`).
-        may_hold = is_busy and time.monotonic() < self._outcomes_due
+        holds_outcomes = is_busy and self.is_waited_for and time.monotonic() < self._outcomes_due
         self._is_closed = False
-        self._flush(send, holds_outcomes=may_hold and not all(map(_is_success, self._queue.copy())))
+        self.is_waited_for = False
+        self._flush(send, holds_outcomes=holds_outcomes)
 
     def give_up_at(self, instant: float) -> None:
         """Set the monotonic time at which `finish` stops retrying writes."""

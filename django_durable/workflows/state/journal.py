@@ -63,9 +63,10 @@ class Journal:
         """Return a Unix time that is a little before the database's current time, without a query."""
         return self.run.started_us / 1_000_000 + time.monotonic() - self.claimed_at
 
-    def record(self, *writes: Checkpoint | Children, waits: bool = True) -> Receipt:
+    def record(self, *writes: Checkpoint | Children, waits: bool = True, is_last: bool = False) -> Receipt:
         """Submit checkpoints or new child runs to be saved, and return a `Receipt` that tracks the commit."""
-        receipts = [Receipt(write) for write in writes]
+        # `is_last` means that the run is about to finish, so its result can share the transaction.
+        receipts = [Receipt(write, is_last=is_last) for write in writes]
         receipt = receipts[-1]
         try:
             self._submit(*receipts)

@@ -23,7 +23,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.serializer import encode_error
 from django_durable.registry import StepDeclaration
-from django_durable.runs.checkpoints import StoredCheckpoint
+from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.writes import CommittedBefore, Deferral
 from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.calls.sleep import to_seconds
@@ -184,6 +184,10 @@ class _SelfRecordingCall(RecordedStepCall):
         if stored is None:
             return super().finish(None, error)
         return replayed(stored) if stored.error is None else raised(error, stored.error, self.number)
+
+    def submit_checkpoint(self, checkpoint: Checkpoint) -> None:
+        is_last = checkpoint.error is None and not self.has_recorded_attempts
+        self.context.journal.record(checkpoint, is_last=is_last)
 
     def _return(self, value: Mapping[str, Any]) -> Any:
         if RETRIED_ERROR in value:
