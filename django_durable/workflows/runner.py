@@ -108,7 +108,7 @@ class Execution:
 
     @property
     def is_stuck(self) -> bool:
-        """Whether the run's code is executing although it was told to stop, or its function has ended."""
+        """Whether the run's code is still executing after a request to stop or the end of its function."""
         context = self.context
         return self.is_in_body and context is not None and (self.is_stopped or context.stop.has_returned)
 

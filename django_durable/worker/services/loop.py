@@ -73,6 +73,7 @@ class WorkerLoop(Service):
 
     @property
     def _may_gather(self) -> bool:
+        """Whether to put off writing results, in order to collect a larger batch."""
         is_urgent = self.writer.is_waited_for or self.writer.reporter.due_in == 0
         return self._claim_ahead.keeps_slots_busy and not is_urgent
 

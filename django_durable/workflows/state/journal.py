@@ -30,7 +30,7 @@ History = dict[int, StoredCheckpoint]  # by step number
 
 
 class Journal:
-    """The calls and writes of one call of a workflow function. A failed write stops the function."""
+    """The history that one call of a workflow function replays, and the writes that it adds."""
 
     def __init__(self, run: Run, history: History, host: Host, stop: Stop, *, is_async: bool = False) -> None:
         self.run = run
@@ -64,8 +64,11 @@ class Journal:
         return self.run.started_us / 1_000_000 + time.monotonic() - self.claimed_at
 
     def record(self, *writes: Checkpoint | Children, waits: bool = True, is_last: bool = False) -> Receipt:
-        """Submit checkpoints or new child runs to be saved, and return a `Receipt` that tracks the commit."""
-        # `is_last` means that the run is about to finish, so its result can share the transaction.
+        """Submit checkpoints or new child runs to be saved, and return a `Receipt` that tracks the commit.
+
+        If the write fails, the workflow function is stopped. `is_last` means that the run is about to finish,
+        so its result can share the transaction.
+        """
         receipts = [Receipt(write, is_last=is_last) for write in writes]
         receipt = receipts[-1]
         try:
