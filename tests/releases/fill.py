@@ -1,7 +1,7 @@
 """Make a dump of runs in every status, of schedules and of tasks, in the tables of a release.
 
 In a worktree of the release, with this folder copied into its tests, and with the oldest PostgreSQL at hand:
-DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.6.0.sql
+DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.7.0.sql
 """
 
 from __future__ import annotations
@@ -289,6 +289,34 @@ def fill_asyncio() -> None:
     assert {"search timed out", "search cancelled"} <= set(effects)  # Both steps had begun.
 
 
+def fill_repeats() -> None:
+    """A step and a task that await their retries, runs with asyncio timers, and a run that has enqueued."""
+    from django.test import override_settings
+
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases import stored_repeats as r
+    from tests.releases.stored_features import HOUR, OUT_OF_ORDER, effects
+    from tests.releases.stored_schedules import TASKS
+
+    Queue.objects.set(r.QUEUE)
+    OUT_OF_ORDER.update({"debit savings", "notify letter"})
+    with override_settings(TASKS=TASKS, DURABLE=r.DURABLE):
+        # Shifting the time would also move the waits of all other runs, so this timer really runs out.
+        fired = r.sign.using(queue=r.QUEUE, id="timer fired").enqueue("lease", 0.5)
+        while "expire lease" not in effects:
+            drain(r.QUEUE)
+        assert fired.status == "WAITING"
+
+        r.sign.using(queue=r.QUEUE, id="timer due").enqueue("loan", HOUR.total_seconds())
+        r.sign.using(queue=r.QUEUE, id="timer pending").enqueue("sale", CENTURY.total_seconds())
+        r.settle.using(queue=r.QUEUE, id="keyed step").enqueue("savings")
+        r.notify.enqueue(r.listen.using(queue=r.QUEUE, id="listener").enqueue().id, "letter")
+        r.dispatch.using(queue=r.QUEUE, id="dispatcher").enqueue("box")
+        with freeze():
+            drain(r.QUEUE)
+
+
 def leave_in_flight(run: Any) -> None:
     """Kill the worker that runs it, in the middle of a step."""
     from django_durable import get_event
@@ -359,6 +387,7 @@ def main(argument: str) -> None:
     fill_children()
     fill_pauses()
     fill_asyncio()
+    fill_repeats()
     subprocess.run([sys.executable, "-m", "tests.releases.tenant_project", "begin"], check=True)
     subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "begin"], check=True)
     Path(argument).write_text(dump())

@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from dataclasses import is_dataclass
 from importlib import import_module
 from importlib.util import find_spec
+from pkgutil import resolve_name
 from typing import Any
 
 from django.core.management import get_commands
@@ -26,22 +27,26 @@ DOCUMENTED = {  # modules of which only these names are public
     "contrib.celery.transport": ["Transport"],
     "core.run": ["Run"],
     "core.states": ["Status"],  # Stored values name it by this path.
-    "decorators": ["Step", "Workflow"],
+    "decorators": ["Debounced", "Enqueuer", "Step", "Workflow"],
     "health": ["problems"],
-    "instrumentation": ["subscribe"],
+    "instrumentation": ["Span", "subscribe"],
     "logs": ["JSONLines", "RunFields"],
     "metrics": ["connect"],
     "payloads.serializer": ["json_serializer"],
     "payloads.supported_types": ["register_codec"],
-    "run_progress": ["progress_of"],
+    "run_progress": ["RunProgress", "progress_of"],
     "tracing": ["TraceContext"],
     "views": ["HealthView", "MetricsView", "RunView"],
     "worker.in_web_server": ["BackgroundWorker", "with_worker"],
     "workflows.calls.handle": ["Handle"],
 }
 CLASSES = (  # their members are public too
+    "Status",
     "control.QueueAtWork",
     "control.RecordedStep",
+    "decorators.Debounced",
+    "instrumentation.Span",
+    "models.LimitInUse",
     "run_progress.RunProgress",
     "tasks.TaskContext",
     "testing.Clock",
@@ -50,6 +55,13 @@ CLASSES = (  # their members are public too
     "views.RunView",
     "worker.in_web_server.BackgroundWorker",
 )
+MEMBERS = {  # classes of which only these members are listed
+    "Runs": ["exists"],
+    "StepContext": ["attempt", "name", "number", "remaining", "workflow_id"],
+    "control.Reason": ["needs_you"],  # The others are among its parameters.
+    "control.Replay": ["divergence", "fits", "replayed", "steps", "stopped_at", "warnings"],
+    "tasks.DurableTask": ["call", "using"],
+}
 INTERNAL = {"here", "inherits_deadline", "running", "seen", "**unknown"}
 INTERNAL |= {"as_json", "fields_by_option", "with_rate", "with_usage"}
 INTERNAL |= {"db", "do_not_call_in_templates", "get", "http_method_names"}  # Django asks for these
@@ -61,8 +73,13 @@ WITHOUT_CONSTRUCTOR = (  # only the package or Celery creates them
     "Selection",
     "contrib.celery.results.Backend",
     "contrib.celery.transport.Transport",
+    "control.Replay",
+    "decorators.Debounced",
+    "decorators.Enqueuer",
     "decorators.Step",
     "decorators.Workflow",
+    "instrumentation.Span",
+    "run_progress.RunProgress",
     "workflows.calls.handle.Handle",
 )
 
@@ -102,9 +119,10 @@ def _of_other_modules() -> dict[str, list[str]]:
             has_own_init = inspect.isclass(value) and _is_of(value.__init__, "django_durable")
             names[f"{name}.{each}"] = _parameters(value.__init__ if has_own_init else value)
     for path in CLASSES:
-        module_name, _, name = path.rpartition(".")
-        kind = getattr(import_module(f"django_durable.{module_name}"), name)
-        names |= _own_members(path, kind)
+        names |= _own_members(path, resolve_name(f"django_durable.{path}"))
+    for path, members in MEMBERS.items():
+        kind = resolve_name(f"django_durable.{path}")
+        names |= _members(f"{path}.", kind, [name for name in members if hasattr(kind, name)])
     return names
 
 

@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
+from functools import partial
 from unittest.mock import patch
 
 import pytest
@@ -27,6 +28,7 @@ from tests.releases import (
     stored_encrypted,
     stored_erasure,
     stored_pauses,
+    stored_repeats,
     stored_rows,
 )
 from tests.releases import stored_features as features
@@ -59,6 +61,7 @@ since_0_3 = pytest.mark.parametrize("migrated", DUMPS[2:], indirect=True, ids=la
 since_0_4 = pytest.mark.parametrize("migrated", DUMPS[3:], indirect=True, ids=lambda path: path.stem)
 since_0_5 = pytest.mark.parametrize("migrated", DUMPS[4:], indirect=True, ids=lambda path: path.stem)
 since_0_6 = pytest.mark.parametrize("migrated", DUMPS[5:], indirect=True, ids=lambda path: path.stem)
+since_0_7 = pytest.mark.parametrize("migrated", DUMPS[6:], indirect=True, ids=lambda path: path.stem)
 
 
 @pytest.fixture(scope="module", params=DUMPS, ids=lambda path: path.stem)
@@ -210,7 +213,7 @@ def test_stored_runs_break_no_invariant_before_or_after_they_continue():
 
 
 def test_the_history_of_each_unfinished_run_matches_its_code(settings):
-    settings.DURABLE = stored_encrypted.DURABLE
+    settings.DURABLE = stored_encrypted.DURABLE | stored_repeats.DURABLE
     rows = control.list_workflows(status=["WAITING", "DELAYED"], limit=None)
     other_projects = ("celery", "celery-payments", "tenants")
     runs = [row.id for row in rows if row.queue not in other_projects]
@@ -462,3 +465,95 @@ def test_a_stored_celery_task_is_neither_repeated_if_it_runs_at_most_once_nor_st
 def test_stored_runs_of_tenants_continue_in_their_schemas_or_fail_if_those_are_gone():
     outcomes = json.loads(play("finish", project="tenant_project"))
     assert outcomes == {"acme": ["acme", "acme"], "gone": "TenantNotFound"}
+
+
+@pytest.fixture(params=["drain", "worker"])
+def execute_repeats(request, effects, settings):
+    """Execute all that is ready in the queue of `stored_repeats`."""
+    settings.DURABLE = stored_repeats.DURABLE
+    if request.param == "drain":
+        return partial(drain, stored_repeats.QUEUE)
+    options = ["--burst", "--no-scheduler", f"--queue={stored_repeats.QUEUE}", "-v0"]
+    return partial(call_command, "run_queues", *options)
+
+
+@since_0_7
+def test_the_retry_of_a_stored_step_gets_the_idempotency_key_of_its_first_attempt(effects, execute_repeats):
+    run, first_key = retrieve("keyed step"), get_event("keyed step", "key")
+    assert first_key
+    assert run.status == "WAITING"
+    shift(2 * HOUR)
+    execute_repeats()
+    assert (run.result_now, run.steps()[-1].attempts) == (first_key, 2)
+    assert about(effects, "savings") == ["debit savings"]
+
+
+@since_0_7
+def test_a_stored_asyncio_timer_wakes_its_run_and_fires(effects, execute_repeats):
+    shift(HOUR)
+    execute_repeats()
+    assert about(effects, "loan", "sale") == ["expire loan"]
+    send("timer due", None, "archive")
+    execute_repeats()
+    assert retrieve("timer due").result_now == "expire loan"
+    assert about(effects, "loan") == ["expire loan"]
+
+
+@since_0_7
+def test_a_stored_asyncio_timer_keeps_its_deadline_and_does_not_fire_before_it(effects, execute_repeats):
+    run = retrieve("timer pending")
+    shift(DAY)
+    deadline, recorded = run.record.wake_at, len(run.steps())
+    send(run, None, "buyer")
+    execute_repeats()
+    assert (run.status, len(run.steps())) == ("WAITING", recorded + 1)
+    assert abs(run.record.wake_at - deadline) < timedelta(minutes=1)
+
+    for topic in ("seller", "archive"):
+        send(run, None, topic)
+    execute_repeats()
+    assert run.result_now == "sign sale"
+    assert about(effects, "sale") == ["sign sale"]
+
+
+@since_0_7
+def test_an_asyncio_timer_that_fired_before_the_upgrade_still_wins_over_late_messages(
+    effects, execute_repeats
+):
+    for topic in ("buyer", "seller", "archive"):
+        send("timer fired", None, topic)
+    execute_repeats()
+    assert retrieve("timer fired").result_now == "expire lease"
+    assert about(effects, "lease") == []
+
+
+@since_0_7
+def test_the_retry_of_a_stored_task_does_not_send_its_message_again(effects, execute_repeats):
+    (row,) = control.list_workflows(name=stored_repeats.notify.module_path)
+    result = stored_repeats.notify.get_result(row.id)
+    assert (result.is_finished, len(result.errors)) == (False, 1)
+    shift(2 * HOUR)
+    execute_repeats()
+    result.refresh()
+    assert (result.return_value, about(effects, "letter")) == ("notify letter", ["notify letter"])
+
+    send("listener", None)
+    execute_repeats()
+    assert retrieve("listener").result_now == ["letter"]
+
+
+@since_0_7
+def test_a_stored_workflow_does_not_enqueue_its_task_and_its_child_again(effects, execute_repeats):
+    def run_ids(**filters):
+        return [row.id for row in control.list_workflows(queue=stored_repeats.QUEUE, **filters)]
+
+    before = run_ids()
+    (task,) = run_ids(name=stored_repeats.pack.module_path)
+    (child,) = run_ids(name=features.hold_turn.name)
+    for run in ("dispatcher", child):
+        assert retrieve("dispatcher").status == "WAITING"
+        send(run, None)
+        execute_repeats()
+    assert retrieve("dispatcher").result_now == [task, child, "end box"]
+    assert about(effects, "box") == ["end box"]
+    assert sorted(run_ids()) == sorted(before)
