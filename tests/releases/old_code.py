@@ -20,7 +20,7 @@ COMMITS = {
     "0.6.0": "28085ea0",
     "0.7.0": "16c7969f",
 }
-PREVIOUS = "0.6.0"
+PREVIOUS = "0.7.0"
 
 
 def extract(folder: Path, release: str = PREVIOUS) -> Path:

@@ -145,11 +145,11 @@ def test_a_worker_of_the_previous_release_skips_runs_of_a_newer_format(worker):
     assert {run.result() for run in (woken, *newer)} == {TODAY}
 
 
-def test_a_worker_of_the_previous_release_skips_a_run_that_has_recorded_a_timer(worker):
+def test_a_worker_of_release_0_6_skips_a_run_that_has_recorded_a_timer(worker):
     run = timed.enqueue()
     drain()
     send(run, None)
-    with worker(PREVIOUS):
+    with worker("0.6.0"):
         until(lambda: run.record.wake_at > run.record.updated_at)
     assert run.status == "WAITING"
     shift(600)
@@ -212,7 +212,7 @@ def test_a_fork_requires_the_same_worker_format_version_as_its_original():
 def test_workers_warn_about_a_live_0_1_0_worker_but_not_about_one_of_the_previous_release(worker):
     ExecutorFactory.create(format=1)
     with worker(PREVIOUS), worker(TODAY) as log:
-        assert sorted(Executor.objects.values_list("format", flat=True)) == [1, 6, formats.current()]
+        assert sorted(Executor.objects.values_list("format", flat=True)) == [1, 7, formats.current()]
         until(lambda: "0.1.0" in log.read_text())
     assert PREVIOUS not in log.read_text()
 
