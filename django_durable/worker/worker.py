@@ -72,6 +72,7 @@ from django_durable.worker.startup import count_connections
 from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.processes.process_tree import measure_resident_memory
 from django_durable.workflows.runner import Execution
+from django_durable.workflows.state.host import Shutdown
 
 WAIT_FOR_MAINTENANCE = 5.0  # seconds that claims wait for the first maintenance pass
 PAUSES_PER_LEASE = 6
@@ -97,10 +98,6 @@ RARE_POLLS = (
 
 CHECK_INTERVAL = 1.0  # seconds between checks of the threads
 QUICK_CHECK_INTERVAL = 0.02  # seconds between checks in burst mode and while draining
-# The part of the shutdown timeout in which new steps still begin. A run that is bound to a version gets more,
-# because the workers that replace this one may not be allowed to continue it.
-STEPS_SHARE = 1 / 5
-STEPS_SHARE_WITH_VERSION = 4 / 5
 GRACE = 5.0  # seconds for writing results and releasing runs after the drain
 GRACE_WHEN_FORCED = 2.0  # replaces GRACE after a second signal
 
@@ -551,8 +548,8 @@ class Worker:
             logger.info(DRAINING, running, limit, extra={"event": "stopping"})
         else:
             logger.info("Stopping", extra={"event": "stopping"})
-        share = STEPS_SHARE if self.threads.settings.app_version is None else STEPS_SHARE_WITH_VERSION
-        self.threads.slots.host.steps_begin_until = time.monotonic() + limit * share
+        has_version = self.threads.settings.app_version is not None
+        self.threads.slots.host.shutdown = Shutdown(time.monotonic(), limit, has_version)
         self.threads.stop_claiming()
         drained_by = time.monotonic() + self.options.shutdown_timeout
         while not self.threads.is_drained and not self.requests.wants_force:

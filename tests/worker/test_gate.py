@@ -268,7 +268,7 @@ def test_a_waiting_step_begins_if_the_pause_ends_before_the_run_is_suspended(wor
     run.result(timeout=30)
 
 
-@pytest.mark.parametrize(("version", "seconds"), [(None, 2), ("1.0", 8)])
+@pytest.mark.parametrize(("version", "seconds"), [(None, 5), ("1.0", 8)])
 def test_a_stopping_worker_begins_steps_for_longer_if_its_runs_have_a_version(settings, version, seconds):
     settings.DURABLE = {"APP_VERSION": version} if version else {}
     Queue.objects.get_or_create(name="default")
@@ -287,3 +287,35 @@ def test_a_stopping_worker_begins_steps_for_longer_if_its_runs_have_a_version(se
     worker.stop()
     assert run.status == Status.WAITING
     assert seconds - 1.5 < starts[-1] - stopped_at < seconds + 1.9
+
+
+def stop_during(body, steps, timeout):
+    """Stop a worker once a run of this function has begun, and return the run."""
+    Queue.objects.get_or_create(name="default")
+    run = workflow(name="gated")(body).enqueue()
+    worker = BackgroundWorker(shutdown_timeout=timeout)
+    worker.start()
+    assert steps.has_begun.wait(30)
+    worker.stop()
+    return run
+
+
+def test_a_run_of_short_steps_finishes_in_the_stopping_worker(steps):
+    def body():
+        steps.has_begun.set()
+        time.sleep(5.5)  # more than the first fifth
+        steps.note("first")
+        steps.note("second")
+
+    run = stop_during(body, steps, timeout=25)
+    assert (run.status, steps.calls) == (Status.SUCCEEDED, ["first", "second"])
+
+
+def test_no_step_begins_after_the_first_fifth_unless_twice_the_longest_one_fits(steps):
+    @step
+    def upload():
+        steps.has_begun.set()
+        time.sleep(3.6)
+
+    run = stop_during(lambda: [upload(), steps.note("next")], steps, timeout=10)
+    assert (run.status, steps.calls) == (Status.WAITING, [])

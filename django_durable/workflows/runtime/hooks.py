@@ -66,7 +66,7 @@ class running_step:
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
         if self._context is not None and self._step.number is not None:
-            self._context.activity.running_steps.pop(self._step.number, None)
+            self._context.activity.end_step(self._step.number)
         if self._around is not None:
             self._around.__exit__(kind, error, traceback)
         try:

@@ -30,6 +30,18 @@ class Activity:
         self.process_calls: list[object] = []  # its calls that have a task process
         self.obstacles: list[tuple[Obstacle, float]] = []  # what its code is waiting for, and since when
         self.unawaited: list[AwaitableCall] = []  # async calls that may not have been awaited yet
+        self._longest_ended_step = 0.0
+
+    @property
+    def longest_step(self) -> float:
+        """The seconds that the longest attempt of a step has taken, including those that are running."""
+        now = time.monotonic()
+        running = [now - began for _, began in self.running_steps.copy().values()]
+        return max([self._longest_ended_step, *running])
+
+    def end_step(self, number: int) -> None:
+        if (step := self.running_steps.pop(number, None)) is not None:
+            self._longest_ended_step = max(self._longest_ended_step, time.monotonic() - step[1])
 
     @contextmanager
     def waiting_for(self, obstacle: Obstacle) -> Iterator[None]:

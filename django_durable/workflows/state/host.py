@@ -2,18 +2,40 @@
 
 from __future__ import annotations
 
-import math
 import threading
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from django_durable.core.run import ANOTHER_WORKER, END_OF_PAUSE
+from django_durable.workflows.state.activity import Activity
 from django_durable.workflows.state.stop import Stop
 
 if TYPE_CHECKING:
     from django_durable.runs.writer import Writer
+
+# The part of the shutdown timeout in which any step may begin. A run that is bound to a version gets more,
+# because the workers that replace this one may not be allowed to continue it.
+STEPS_SHARE = 1 / 5
+STEPS_SHARE_WITH_VERSION = 4 / 5
+
+
+class Shutdown(NamedTuple):
+    """The time that a stopping worker has for its runs."""
+
+    began: float  # on the monotonic clock
+    timeout: float
+    has_version: bool
+
+    def allows_step(self, activity: Activity) -> bool:
+        """Return whether the execution with this activity may begin another step."""
+        elapsed = time.monotonic() - self.began
+        share = STEPS_SHARE_WITH_VERSION if self.has_version else STEPS_SHARE
+        if elapsed < self.timeout * share:
+            return True
+        # A suspension is certain to cause a replay, so let a run go on while its steps are likely to fit.
+        return elapsed < self.timeout / 2 and elapsed + 2 * activity.longest_step <= self.timeout
 
 
 @dataclass(slots=True)
@@ -25,11 +47,13 @@ class Host:
     is_dry_run: bool = False  # A dry run writes nothing.
     await_on_loop: Callable[[Awaitable[Any], Stop], Any] | None = None  # runs the async steps of sync bodies
     stopping: threading.Event = field(default_factory=threading.Event)  # set once the worker shuts down
-    steps_begin_until: float = math.inf  # the monotonic time after which a stopping worker begins no step
+    shutdown: Shutdown | None = None
     paused_names: tuple[str, ...] = ()
 
-    def get_gate_wait(self, name: str) -> str | None:
+    def get_gate_wait(self, name: str, activity: Activity) -> str | None:
         """Return what a run of this workflow must wait for before it may begin another step, or None."""
         if name in self.paused_names:
             return END_OF_PAUSE
-        return ANOTHER_WORKER if time.monotonic() >= self.steps_begin_until else None
+        if self.shutdown is not None and not self.shutdown.allows_step(activity):
+            return ANOTHER_WORKER
+        return None
