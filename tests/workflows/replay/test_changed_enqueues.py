@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
+import json
+
 import pytest
 
-from django_durable import control, gather, recv, send, step, workflow
+from django_durable import arecv, control, gather, recv, send, step, workflow
+from django_durable.exceptions import UnexpectedStep
 from django_durable.tasks import task
 from django_durable.testing import drain
 from tests.support.declarations import undeclare
@@ -71,3 +75,118 @@ def test_a_run_keeps_the_result_of_a_task_that_was_renamed_after_it_ended(monkey
     assert control.replay(run).fits
     wake(run)
     assert (run.result(), effects) == (["SUCCESSFUL", "sent", "sent", "sent"], ["mail"])
+
+
+@task
+def update_crm(order):
+    effects.append("crm")
+
+
+@workflow(name="changed_enqueues.confirm")
+def confirm_workflow(order):
+    effects.append("mail")
+
+
+@workflow(name="changed_enqueues.confirm_v2")
+def confirm_v2_workflow(order):
+    effects.append("new mail")
+
+
+@workflow(name="changed_enqueues.update_crm")
+def update_crm_workflow(order):
+    effects.append("crm")
+
+
+@pytest.fixture(params=["task", "workflow", "enqueue_many", "async", "gather"])
+def build(request):
+    """Return a function that builds a workflow function, which enqueues the named functions and waits."""
+    kind = request.param
+    functions = {"confirm": confirm, "confirm_v2": confirm_v2, "crm": update_crm}
+    if kind != "task":
+        functions = {
+            "confirm": confirm_workflow,
+            "confirm_v2": confirm_v2_workflow,
+            "crm": update_crm_workflow,
+        }
+
+    def build(*names, order=1):
+        def body():
+            for each in map(functions.get, names):
+                each.enqueue_many([((order,), {})]) if kind == "enqueue_many" else each.enqueue(order)
+            recv()
+
+        async def async_body():
+            if kind == "gather":
+                await asyncio.gather(*[functions[name].aenqueue(order) for name in names])
+            else:
+                for name in names:
+                    await functions[name].aenqueue(order)
+            await arecv()
+
+        return async_body if kind in ("async", "gather") else body
+
+    return build
+
+
+@pytest.fixture(params=["this release", "0.7.0"])
+def begin_in_release(request):
+    def begin_in_release(function):
+        run = begin(function)
+        if request.param == "0.7.0":  # It didn't record what was enqueued.
+            for row in run.record.steps.all():
+                row.fingerprints = json.dumps({"keys": json.loads(row.fingerprints)["keys"]})
+                row.save()
+        return run
+
+    return begin_in_release
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [(["confirm"], ["crm", "confirm"]), (["confirm", "crm"], ["crm", "confirm"])],
+    ids=["added", "swapped"],
+)
+def test_a_run_stops_if_an_enqueue_takes_the_record_of_another_that_it_still_makes(
+    build, begin_in_release, old, new
+):
+    run = begin_in_release(build(*old))
+    before = effects.copy()
+    deploy(build(*new, order=2))
+
+    assert "confirm" in control.replay(run).divergence
+    wake(run)
+    with pytest.raises(UnexpectedStep):
+        run.result()
+
+    deploy(build(*old))
+    run.retry()
+    drain()
+    assert (run.status, effects) == ("SUCCESS", before)
+
+
+def test_a_run_continues_with_a_warning_if_the_function_was_replaced(build, begin_in_release, caplog):
+    run = begin_in_release(build("confirm", "crm"))
+    deploy(build("confirm_v2", "crm"))
+
+    assert control.replay(run).fits
+    wake(run)
+    assert (run.status, sorted(effects)) == ("SUCCESS", ["crm", "mail"])
+    assert "other arguments" in caplog.text
+
+
+def test_an_alias_is_not_another_function():
+    def build(**options):
+        child = workflow(**options)(lambda: None)
+
+        def fulfil():
+            child.enqueue()
+            child.enqueue()
+            recv()
+
+        return fulfil
+
+    run = begin(build(name="old"))
+    undeclare("old")
+    deploy(build(name="new", aliases=["old"]))
+    wake(run)
+    assert run.status == "SUCCESS"

@@ -1,0 +1,51 @@
+"""Detects that an enqueue was added to a workflow, or moved, while one of its runs was in progress.
+
+All enqueues of a kind are recorded under one name, so a replay can give an enqueue the record of another
+function. That is harmless if the function was renamed or replaced. But if the workflow enqueues the other
+function too, it would double or swap their work.
+"""
+
+from __future__ import annotations
+
+from django_durable.exceptions import UnexpectedStep
+from django_durable.registry import workflows
+from django_durable.workflows.state.stop import Stop
+
+
+class EnqueuedNames:
+    """The workflows and tasks that one call of a workflow function has enqueued."""
+
+    def __init__(self, run_id: str, stop: Stop) -> None:
+        self._run_id = run_id
+        self._stop = stop
+        self._names: set[str] = set()
+        # By recorded name: the step number and the name of the first enqueue that took such a record.
+        self._taken: dict[str, tuple[int, str]] = {}
+
+    def add(self, name: str) -> None:
+        """Note that the workflow enqueues this function. Stop it if another has taken such a record."""
+        if name not in self._names:
+            self._names.add(name)
+            self._check(name)
+
+    def add_replay(self, number: int, name: str, recorded_name: str) -> None:
+        """Note that an enqueue of `name` has got the record of an enqueue of `recorded_name`."""
+        if recorded_name in self._taken or _is_same_function(name, recorded_name):
+            return
+        self._taken[recorded_name] = number, name
+        for each in self._names.copy():
+            self._check(each)
+
+    def _check(self, name: str) -> None:
+        for recorded_name, (number, taker) in self._taken.copy().items():
+            if _is_same_function(name, recorded_name):
+                raise self._stop.set(UnexpectedStep(self._run_id, number, recorded_name, taker))
+
+
+def _is_same_function(name: str, recorded_name: str) -> bool:
+    if name == recorded_name:
+        return True
+    if not workflows.knows(name):
+        return False
+    declaration = workflows.get(name)
+    return recorded_name in (declaration.name, *declaration.aliases)
