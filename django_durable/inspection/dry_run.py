@@ -23,9 +23,11 @@ from django_durable.core.states import ACTIVE, Status
 from django_durable.database import clock, statements
 from django_durable.database.errors import is_read_only
 from django_durable.database.statements import aware
+from django_durable.exceptions.causes import walk_causes
 from django_durable.models import Message, StepOutput, Undo, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
+from django_durable.payloads.classes import ClassChanged
 from django_durable.payloads.errors import describe, summary
 from django_durable.payloads.model_labels import get_model
 from django_durable.payloads.model_references import Selection, is_in_run
@@ -385,6 +387,9 @@ def _describe_deploy_error(error: BaseException) -> str:
         return error.reason
     if isinstance(error, exceptions.UnknownUndo):
         return str(error)
+    for cause in walk_causes(error):
+        if isinstance(cause, ClassChanged):
+            return f"a stored value cannot be read: {cause}"
     # Other messages, such as a serializer's, might quote the data.
     return f"loading the run raised {type(error).__name__}"
 

@@ -17,6 +17,10 @@ from django_durable.payloads.imports import find_loaded, find_stored
 HEAP_TYPE = 1 << 9  # Py_TPFLAGS_HEAPTYPE: set for classes made by Python code, unset for most made in C
 
 
+class ClassChanged(LookupError):
+    """A stored instance no longer fits its class. The message quotes names from the code, but no values."""
+
+
 def get_class_path(cls: type) -> str:
     """Return `module:qualname` of a class, even if its metaclass hides these attributes."""
     module = type.__dict__["__module__"].__get__(cls)
@@ -42,7 +46,7 @@ def find_class(path: str, *, importing: bool = False) -> type | None:
     try:
         found: Any = (find_stored if importing else find_loaded)(module_name, qualname)
     except Exception as error:
-        raise LookupError(f"module {module_name!r} cannot be imported: {error!r}") from error
+        raise ClassChanged(f"module {module_name!r} cannot be imported: {error!r}") from error
     return found if issubclass(type(found), type) else None
 
 
@@ -107,8 +111,12 @@ def dump_enum(member: Enum) -> list[Any]:
 def load_enum(data: list[Any]) -> Enum:
     kind, key = _split_record(data)
     if not issubclass(kind, Enum):
-        raise LookupError(f"{type_name(kind)} is no longer an enum")
-    member: Enum = kind(key) if issubclass(kind, Flag) and type(key) is int else kind.__members__[key]
+        raise ClassChanged(f"{type_name(kind)} is no longer an enum")
+    if issubclass(kind, Flag) and type(key) is int:
+        return kind(key)
+    if key not in kind.__members__:
+        raise ClassChanged(f"{type_name(kind)} has no member {key!r}")
+    member: Enum = kind.__members__[key]
     return member
 
 
@@ -129,14 +137,17 @@ def load_dataclass(data: list[Any]) -> Any:
     """Rebuild a dataclass instance without calling `__init__`. Newly added fields get their defaults."""
     kind, values = _split_record(data)
     if not is_dataclass(kind):
-        raise LookupError(f"{type_name(kind)} is no longer a dataclass")
+        raise ClassChanged(f"{type_name(kind)} is no longer a dataclass")
     instance: Any = object.__new__(kind)
     declared = kind.__dataclass_fields__
     for name, value in (_get_defaults(kind, values) | values).items():
         if name in declared:
             object.__setattr__(instance, name, value)  # A field may be a descriptor.
-        else:
+            continue
+        try:
             set_attribute(instance, name, value)
+        except AttributeError as error:  # The class has slots.
+            raise ClassChanged(f"{type_name(kind)} no longer has the field {name!r}") from error
     return instance
 
 
@@ -151,10 +162,10 @@ def dump_namedtuple(instance: Any) -> StoredInstance:
 def load_namedtuple(data: list[Any]) -> Any:
     kind, values = _split_record(data)
     if not is_namedtuple(kind):
-        raise LookupError(f"{type_name(kind)} is no longer a named tuple")
+        raise ClassChanged(f"{type_name(kind)} is no longer a named tuple")
     values = kind._field_defaults | values
     if values.keys() != set(kind._fields):
-        raise LookupError(f"{type_name(kind)} has the fields {list(kind._fields)}, got {list(values)}")
+        raise ClassChanged(f"{type_name(kind)} has the fields {list(kind._fields)}, got {list(values)}")
     return tuple.__new__(kind, [values[name] for name in kind._fields])
 
 
@@ -171,7 +182,7 @@ def _split_record(data: list[Any]) -> tuple[Any, Any]:
         raise TypeError("expected a class path, followed by an enum member or field values")
     kind = find_class(path, importing=True)
     if kind is None:
-        raise LookupError(
+        raise ClassChanged(
             f"cannot find {path!r}; if the class was moved, keep it importable under its old name"
         )
     return kind, content
@@ -198,5 +209,5 @@ def _get_defaults(kind: Any, stored: dict[str, Any]) -> dict[str, Any]:
         elif field.default_factory is not dataclasses.MISSING:
             defaults[field.name] = field.default_factory()
         else:
-            raise LookupError(f"{type_name(kind)} has a new field {field.name!r} without a default")
+            raise ClassChanged(f"{type_name(kind)} has a new field {field.name!r} without a default")
     return defaults

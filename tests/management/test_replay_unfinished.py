@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+from dataclasses import dataclass
 from io import StringIO
 
 import pytest
@@ -248,3 +249,33 @@ def test_runs_of_other_app_versions_are_skipped(settings):
 def test_a_run_id_cannot_be_combined_with_options_for_multiple_runs(arguments):
     with pytest.raises(CommandError, match="--unfinished"):
         call_command("durable_replay", *arguments)
+
+
+@dataclass
+class Parcel:
+    weight: str
+
+
+@dataclass
+class RenamedField:
+    grams: str
+
+
+@dataclass(slots=True)
+class RemovedField:
+    pass
+
+
+@pytest.mark.parametrize(("changed", "field"), [(RenamedField, "grams"), (RemovedField, "weight")])
+@pytest.mark.parametrize("place", ["argument", "result"])
+def test_a_value_that_cannot_be_read_is_reported_with_its_class_and_field(monkeypatch, place, changed, field):
+    pack = step(name="pack")(lambda: Parcel("secret"))
+    order = deploy(lambda parcel: [parcel or pack(), recv()])
+    order.enqueue(Parcel("secret") if place == "argument" else None)
+    drain()
+    monkeypatch.setitem(globals(), "Parcel", changed)
+
+    [(_, cause)] = causes()
+    assert changed.__name__ in cause
+    assert field in cause
+    assert "secret" not in cause
