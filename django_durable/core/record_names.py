@@ -33,7 +33,9 @@ RESULT_TIMER = RESULT + TIMER_SUFFIX
 WAIT_FIRST_TIMER = WAIT_FIRST + TIMER_SUFFIX
 TIMERS = (RECV_TIMER, GET_EVENT_TIMER, RESULT_TIMER, WAIT_FIRST_TIMER)
 
-RETRIES = "durable.retries"  # the failed attempts of a step, under its negated number
+# The failed attempts of a step, under its negated number. A step with a generated idempotency key has this
+# record from its first attempt on.
+RETRIES = "durable.retries"
 GIVEN_UP = "durable.given_up"  # a call that an async workflow function has cancelled
 ASYNCIO_TIMER = "durable.asyncio_timer"  # a timer of an async workflow function, under a negative number
 

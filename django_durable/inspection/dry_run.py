@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from uuid import uuid4
 
 from django.db import Error, connections, transaction
-from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from django_durable import exceptions
 from django_durable.conf import settings
 from django_durable.core.header_keys import FOLLOWS_HEADER, HANDLER_HEADER, UNDO_HEADER, VERSION_HEADER
-from django_durable.core.record_names import ENQUEUES
+from django_durable.core.record_names import ENQUEUES, RETRIES
 from django_durable.core.run import Run, microseconds
 from django_durable.core.states import ACTIVE, Status
 from django_durable.database import clock, statements
@@ -272,7 +272,8 @@ def replay_all(runs: QuerySet[WorkflowStatus]) -> Iterator[tuple[WorkflowStatus,
     functions and failure handler are checked.
     """
     is_known = cache(workflows.knows)  # Looking for an unknown name is slow.
-    calls = StepOutput.objects.filter(workflow_id=OuterRef("pk"), step__gt=0)
+    has_begun = Q(name=RETRIES, fingerprints__isnull=False)
+    calls = StepOutput.objects.filter(Q(step__gt=0) | has_begun, workflow_id=OuterRef("pk"))
     runs = runs.annotate(has_calls=Exists(calls), has_steps=Exists(calls.exclude(name__in=ENQUEUES)))
     last = ""
     while page := list(runs.filter(pk__gt=last).order_by("pk")[:PAGE_SIZE]):
@@ -438,9 +439,10 @@ def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResul
     if error is context.stop.reason and error is not None and serializer.is_unreadable(error):
         return Divergence(_describe_deploy_error(error))
     if context.stopped_at is not None:
-        return None if context.is_async else _find_skipped_call(context, f"calls {context.stopped_at.name!r}")
+        instead = f"calls {context.stopped_at.name!r}"
+        return None if context.is_async else _find_skipped_call(row, context, instead)
     ending = f"raises {type(error).__name__}" if isinstance(error, Exception) else "ends"
-    if skipped := _find_skipped_call(context, ending):
+    if skipped := _find_skipped_call(row, context, ending):
         return skipped
     # A run that is due may have slept, and go on to fail as it would have under the old code.
     is_due = row.wake_at is not None and aware(row.wake_at).timestamp() <= clock.now(context.using)
@@ -451,8 +453,10 @@ def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResul
     return Divergence("the outcome differs", difference) if difference else None
 
 
-def _find_skipped_call(context: ReplayContext, instead: str) -> Divergence | None:
-    for number, recorded in sorted(context.history.items()):
+def _find_skipped_call(row: WorkflowStatus, context: ReplayContext, instead: str) -> Divergence | None:
+    # A run that has ended may have abandoned a step.
+    begun_steps = context.journal.begun_steps if row.status in ACTIVE else {}
+    for number, recorded in sorted((context.history | begun_steps).items()):
         if number > 0 and not context.numbering.has_taken(number):
             history, code = f"the history continues with {recorded.name!r}", f"but the code {instead}"
             return Divergence(f"{history}, {code}", f"{history} as step {number}, {code}")

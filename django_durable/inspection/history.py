@@ -25,7 +25,6 @@ from django.utils.translation import gettext_lazy
 from django_durable.conf import settings
 from django_durable.core.header_keys import RESTARTED_AT_HEADER
 from django_durable.core.record_names import (
-    ASYNCIO_TIMER,
     CLOSE_STREAM,
     CURSOR,
     ENQUEUE_MANY,
@@ -50,7 +49,7 @@ from django_durable.inspection.payloads import Payload
 from django_durable.models import Executor, Message
 from django_durable.models.history import Event, StepOutput
 from django_durable.payloads.serializer import convert_to_json
-from django_durable.runs.checkpoints import Cursor
+from django_durable.runs.checkpoints import FIRST_ATTEMPT_MARK, Cursor
 from django_durable.runs.reasons.waiting import has_missed_heartbeats
 from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.replay import legacy, numbering
@@ -199,7 +198,8 @@ class History:
         first = 1 if self.has_start else before[-1].step
         last = LAST_STEP if self.has_end else after[-1].step
         # The failed attempts of step N are stored under the step number -N.
-        retries = self._read(Q(step__range=(-last, -first)) & ~Q(name=ASYNCIO_TIMER), "step")
+        has_only_begun = Q(attempts=0, output__contains=FIRST_ATTEMPT_MARK)
+        retries = self._read(Q(step__range=(-last, -first), name=RETRIES) & ~has_only_begun, "step")
         self.records = sorted([*before, *after, *retries], key=lambda record: abs(record.step))
         self.calls: list[RunCall] = []
         self._periods: list[Period] = []

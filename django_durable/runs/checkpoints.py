@@ -4,15 +4,19 @@ from __future__ import annotations
 
 import json
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from django_durable.core.record_names import RETRIES
 from django_durable.core.run import Fence, Run
 from django_durable.database.statements import plain_array, text_array
 
 BEFORE_CALLBACKS = "before_callbacks"
+# The output of a RETRIES record until an attempt fails. Older workers resume the step from it too.
+FIRST_ATTEMPT_MARK = '"is_first_attempt": true'
+FIRST_ATTEMPT = f'{{{FIRST_ATTEMPT_MARK}, "until": 0, "errors": []}}'
 
 
 class StepNumber(int):
@@ -51,6 +55,27 @@ def remove_callbacks_mark(fingerprints: str | None) -> str | None:
     marks = json.loads(fingerprints or "{}")
     marks.pop(BEFORE_CALLBACKS, None)
     return json.dumps(marks) if marks else None
+
+
+def build_key_mark(step_name: str) -> str:
+    """Return the `fingerprints` of a RETRIES record whose step has begun with a generated idempotency key."""
+    return json.dumps({"key_of": step_name})
+
+
+def find_begun_steps(history: Mapping[int, StoredCheckpoint]) -> dict[int, StoredCheckpoint]:
+    """Return the steps that have begun with a generated idempotency key but have not ended, by number.
+
+    Each is given as its RETRIES record, with the number and the name of the step.
+    """
+    begun = {}
+    for number, row in history.items():
+        if row.name != RETRIES or row.fingerprints is None or -number in history:
+            continue
+        # In an async workflow, version 0.7.0 may have repeated the step under another number.
+        if row.key is None and any(other.key == f":{-number}" for other in history.values()):
+            continue
+        begun[-number] = row._replace(step=-number, name=json.loads(row.fingerprints)["key_of"])
+    return begun
 
 
 class Checkpoint(NamedTuple):

@@ -45,7 +45,7 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.errors import describe, read_metadata, root_cause
 from django_durable.runs import refusals
-from django_durable.runs.checkpoints import FailureOrigin
+from django_durable.runs.checkpoints import FIRST_ATTEMPT, FailureOrigin
 from django_durable.runs.conversion import convert_runs
 from django_durable.runs.enqueue import with_call_hash
 from django_durable.runs.ids import uuid7
@@ -391,6 +391,7 @@ def _build_params(origins: Origins) -> dict[str, object]:
         "steps": [None if origin is None else origin.then for origin in origins.values()],
         "failed_ids": [run for run, _ in failed],
         "failed_steps": [step for _, step in failed],
+        "first_attempt": FIRST_ATTEMPT,
     }
 
 

@@ -253,6 +253,8 @@ EXECUTION = {
             "output": "{}",
             "key": None,
             "attempts": 1,
+            "fingerprints": None,
+            "digest": None,
         },
         inserts=True,
     ),
@@ -354,7 +356,7 @@ CONTROL = {
         sorts=True,
     ),
     "delete_history": Wanted(
-        {"ids": IDS, "steps": [2] * len(IDS), "failed_ids": [], "failed_steps": []},
+        {"ids": IDS, "steps": [2] * len(IDS), "failed_ids": [], "failed_steps": [], "first_attempt": "{}"},
         600,
         sorts=True,
     ),

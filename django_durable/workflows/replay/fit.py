@@ -11,6 +11,7 @@ import asyncio
 import logging
 from collections import deque
 from collections.abc import Iterable
+from itertools import chain
 
 from django.utils.functional import cached_property
 
@@ -100,7 +101,7 @@ class Fit:
         started = self._numbering.branches
         self._stop_at_first(
             row
-            for row in self._journal.history.values()
+            for row in self._iter_calls()
             if (name := get_branch_name(row.key)) not in started
             and (self._find_owner(row) is not None or (is_keyed(name) and "/" not in name))
         )
@@ -122,7 +123,7 @@ class Fit:
 
     def find_skipped(self) -> list[StoredCheckpoint]:
         """Return the recorded calls that the workflow function should make, but hasn't made so far."""
-        return list(filter(self._is_skipped, self._journal.history.values()))
+        return list(filter(self._is_skipped, self._iter_calls()))
 
     def find_later_call(self, *, is_from_group: bool) -> StoredCheckpoint | None:
         """Return a recorded call from beyond the point where this replay failed, or None."""
@@ -137,6 +138,9 @@ class Fit:
             if not (is_from_group and owner.tasks):
                 return row
         return None
+
+    def _iter_calls(self) -> Iterable[StoredCheckpoint]:
+        return chain(self._journal.history.values(), self._journal.begun_steps.values())
 
     def _is_skipped(self, row: StoredCheckpoint) -> bool:
         if row.step < 0 or self._numbering.has_taken(row.step):

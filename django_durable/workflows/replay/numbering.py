@@ -95,6 +95,8 @@ class NumbersInOrder:
         """Return the call's recorded number, or the number that it would take now."""
         if self.has_only_body_calls and not branch.name:
             return StepNumber(call)
+        if self._has_unkeyed_attempts(branch, call):
+            return StepNumber(call)  # With a key, the step would get another idempotency key.
         key = branch.build_key(call)
         number = (
             self._recorded.get(key) or self._find_unkeyed(branch, call) or self._find_by_timer(branch, call)
@@ -117,6 +119,11 @@ class NumbersInOrder:
         # step number.
         recorded = None if branch.name else self._history.get(call)
         return call if recorded is not None and recorded.key is None else None
+
+    def _has_unkeyed_attempts(self, branch: Branch, call: int) -> bool:
+        """Return whether this call is a step that began before any asyncio task made a call."""
+        attempts = None if branch.name else self._history.get(-call)
+        return attempts is not None and attempts.key is None and branch.build_key(call) not in self._recorded
 
     def _find_by_timer(self, branch: Branch, call: int) -> int | None:
         """Return the step number of a waiting call that has recorded only its timeout so far, or None."""

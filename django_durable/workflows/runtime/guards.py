@@ -29,9 +29,10 @@ from django.db.backends.signals import connection_created
 
 from django_durable import compat
 from django_durable.core.header_keys import SHIFTED_HEADER
-from django_durable.core.record_names import ENQUEUES
+from django_durable.core.record_names import ENQUEUES, RETRIES
 from django_durable.core.run import Run
 from django_durable.registry import workflows
+from django_durable.runs.checkpoints import FIRST_ATTEMPT_MARK
 from django_durable.workflows.instances.tracking import note_statement
 from django_durable.workflows.replay.branches import list_awaits
 from django_durable.workflows.replay.numbering import scope_here
@@ -307,9 +308,14 @@ def has_long_history(context: WorkflowContext) -> bool:
     length = len(context.history) + len(context.journal.timer_records)
     if length <= LONG_HISTORY:
         return False
+    # A step that has recorded its beginning counts only once.
+    length -= sum(
+        row.name == RETRIES and FIRST_ATTEMPT_MARK in (row.output or "") for row in context.history.values()
+    )
     awaited = context.awaited
     # Allow for a run that is only collecting its children's results, as its history will stop growing.
-    return awaited.has_new_starts or length > LONG_HISTORY + awaited.replayed_starts * RECORDS_PER_CHILD
+    allowance = 0 if awaited.has_new_starts else awaited.replayed_starts * RECORDS_PER_CHILD
+    return length > LONG_HISTORY + allowance
 
 
 def warn_about_long_replay(context: WorkflowContext) -> None:

@@ -20,7 +20,7 @@ from django_durable.core.record_names import ASYNCIO_TIMER
 from django_durable.core.run import Run, Wait, Waiting
 from django_durable.exceptions import Suspended
 from django_durable.registry import workflows
-from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
+from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint, find_begun_steps
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Receipt, Write
 from django_durable.workflows.state.commit_order import CommitOrder
 from django_durable.workflows.state.host import Host
@@ -40,7 +40,9 @@ class Journal:
         self.claimed_at = time.monotonic()
         self.history = history  # as it was before this call of the function
         self.timer_records: list[StoredCheckpoint] = []  # They aren't calls, and are kept out of `history`.
+        self.begun_steps: History = {}  # They have no result yet, but a replay must call them again.
         if history and min(history) < 0:
+            self.begun_steps = find_begun_steps(history)
             self.timer_records = [row for row in history.values() if row.name == ASYNCIO_TIMER]
             self.history = {step: row for step, row in history.items() if row.name != ASYNCIO_TIMER}
         self.calls = 0  # how many step numbers were taken

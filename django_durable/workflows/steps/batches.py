@@ -97,7 +97,7 @@ def in_batches(
 
     context.check_no_transaction("in_batches()")
     cursor_number = context.take_number()
-    if cursor_number in context.history:
+    if cursor_number in context.history or cursor_number in context.journal.begun_steps:
         context.find(cursor_number, CURSOR + bound.step.name)
     if context.numbering.noted:
         # If an async body cancels the call, that is recorded under the call's first number. It must not

@@ -1,7 +1,8 @@
 -- Delete the history of runs from a given step on, and the given failed steps before it.
 -- This deletes checkpoints, events and stream entries, and marks received messages as not received. Without a step, the
 -- cut starts at the first failure that no success followed. A cut at a step of the body keeps the branches that began
--- before it (see older_branch_numbers).
+-- before it (see older_branch_numbers). A retry repeats the first failed step with the same idempotency key, so it keeps
+-- the record that reserves that step's number, and only resets its attempts.
 --   indexes    durable_step_output_pkey, durable_message_step, durable_stream_entry_pkey, durable_event_history_pkey,
 --              durable_event_pkey, durable_workflow_status_pkey
 --   locks      the rows it changes; exact only if the transaction has locked the runs
@@ -24,6 +25,16 @@ WITH asked AS MATERIALIZED (
     GROUP BY asked.id
 ), {{older_branch_numbers}}, failed AS MATERIALIZED (
     SELECT * FROM unnest(%(failed_ids)s::text[], %(failed_steps)s::int[]) AS failed (id, step)
+), first_failed AS MATERIALIZED (
+    SELECT failed.id, min(failed.step) AS step FROM failed GROUP BY failed.id
+    UNION ALL
+    SELECT given.id, given.step FROM given JOIN asked ON asked.id = given.id WHERE asked.step IS NULL
+), reserved AS (
+    UPDATE durable_step_output AS s
+    SET output = %(first_attempt)s::text, attempts = 0
+    FROM first_failed
+    WHERE s.workflow_id = ANY(ARRAY[first_failed.id]) AND s.step = -first_failed.step AND s.fingerprints IS NOT NULL
+    RETURNING s.workflow_id, s.step
 ), steps AS (
     DELETE FROM durable_step_output AS s
     USING given
@@ -34,7 +45,7 @@ WITH asked AS MATERIALIZED (
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = abs(s.step))
         OR s.name LIKE 'durable.%%.timer'
             AND EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = s.step - 1)
-    )
+    ) AND (s.workflow_id, s.step) NOT IN (TABLE reserved)
     RETURNING s.workflow_id, s.step, s.child, s.name, s.error, given.step AS cut_from
 ), messages AS (
     UPDATE durable_message AS m
