@@ -124,7 +124,8 @@ def send(
     """Send a message to a run, which receives it with `recv()`.
 
     The message is stored in your current transaction, and is kept until the run asks for it. In a workflow
-    function, the call is recorded, so a replay doesn't send the message again.
+    function, the call is recorded, so a replay doesn't send the message again. Nor does the retry of a
+    task, unless the call is inside the task's own `atomic()` block.
 
     Args:
         workflow_id: The run's id or handle.
@@ -144,8 +145,12 @@ def send(
     """
     from django_durable.workflows.calls import messages
     from django_durable.workflows.calls.handle import get_address
+    from django_durable.workflows.calls.task_calls import unrecorded_write_in_task_transaction
 
-    return perform("send()", lambda: messages.send(get_address(workflow_id), message, topic, idempotency_key))
+    with unrecorded_write_in_task_transaction("send()"):
+        return perform(
+            "send()", lambda: messages.send(get_address(workflow_id), message, topic, idempotency_key)
+        )
 
 
 def send_many(
@@ -158,9 +163,11 @@ def send_many(
     """Send the same message to several runs. Within each database, either all of them get it or none."""
     from django_durable.workflows.calls import messages
     from django_durable.workflows.calls.handle import get_addresses
+    from django_durable.workflows.calls.task_calls import unrecorded_write_in_task_transaction
 
     runs = get_addresses(workflow_ids)
-    return perform("send_many()", lambda: messages.send_many(runs, message, topic, idempotency_key))
+    with unrecorded_write_in_task_transaction("send_many()"):
+        return perform("send_many()", lambda: messages.send_many(runs, message, topic, idempotency_key))
 
 
 def recv(topic: str | None = None, timeout: timedelta | float | None = None) -> Any:
@@ -577,8 +584,10 @@ def retrieve(workflow_id: AnyRun) -> Handle:
         assert run.arguments() == {"order_id": 42}
     """
     from django_durable.workflows.calls.handle import Handle
+    from django_durable.workflows.calls.task_calls import unrecorded_in_task_transaction
 
-    handle: Handle = perform("retrieve()", Handle(workflow_id).seen)
+    with unrecorded_in_task_transaction():
+        handle: Handle = perform("retrieve()", Handle(workflow_id).seen)
     return handle
 
 

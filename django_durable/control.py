@@ -2,7 +2,8 @@
 
 A command such as `cancel()` takes one or more run ids or handles. It changes the runs whose status allows the
 change, and returns their ids. Given a single run, it raises WorkflowNotFound or TransitionRefused rather than
-skipping it. Inside a workflow function, each command is a recorded step.
+skipping it. Inside a workflow function, each command is a recorded step. A task without steps or waits can
+use all of these functions as a view does.
 
 The async variants have names that begin with `a`, such as `acancel()`.
 """
@@ -32,7 +33,7 @@ from django_durable.runs.enqueue import attributes_text
 from django_durable.runs.reasons import waiting
 from django_durable.runs.reasons.causes import Cause, Reason
 from django_durable.runs.stats import QueueAtWork, queues_at_work
-from django_durable.workflows.calls import base as calls
+from django_durable.workflows.calls import commands as calls
 from django_durable.workflows.calls.events import read_events
 from django_durable.workflows.calls.handle import (
     AnyRun,
@@ -43,7 +44,7 @@ from django_durable.workflows.calls.handle import (
     to_list,
 )
 from django_durable.workflows.replay.records import at_once
-from django_durable.workflows.runtime.context import check_outside_workflow
+from django_durable.workflows.runtime.context import check_may_read, check_outside_workflow
 from django_durable.workflows.runtime.driver import perform, twin
 
 T = TypeVar("T")
@@ -69,7 +70,7 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
     """Resume cancelled, quarantined or queued runs, and move them to `queue` if it is given."""
-    return _change("resume", ids, partial(commands.resume, queue=queue))
+    return _change("resume", ids, commands.resume, queue=queue)
 
 
 def retry(ids: Runs) -> list[str]:
@@ -85,7 +86,7 @@ def retry(ids: Runs) -> list[str]:
 
 def rewind(ids: Runs, *, to_step: int | None = None) -> list[str]:
     """Execute finished runs again from step `to_step`. If it is `None`, reuse all their recorded steps."""
-    return _change("rewind", ids, partial(commands.rewind, to_step=to_step))
+    return _change("rewind", ids, commands.rewind, to_step=to_step)
 
 
 def fork(
@@ -104,7 +105,10 @@ def fork(
     return _change(
         "fork",
         ids,
-        partial(commands.fork, from_step=from_step, new_id=new_id, app_version=app_version),
+        commands.fork,
+        from_step=from_step,
+        new_id=new_id,
+        app_version=app_version,
     )
 
 
@@ -123,19 +127,19 @@ def set_delay(
         control.set_delay("order-42", delay=timedelta(hours=2))
     """
     options = Options(delay=delay, run_at=run_at)
-    return _change("set_delay", ids, partial(commands.postpone, options=options))
+    return _change("set_delay", ids, commands.postpone, options=options)
 
 
 def set_priority(ids: Runs, priority: int) -> list[str]:
     """Change the priority of runs that have not ended. Runs of equal priority stay in enqueue order."""
     wanted = check_priority(priority)
-    return _change("set_priority", ids, partial(commands.edit, priority=wanted, attributes=None))
+    return _change("set_priority", ids, commands.edit, priority=wanted, attributes=None)
 
 
 def set_attributes(ids: Runs, attributes: Mapping[str, Any]) -> list[str]:
     """Replace the attributes of runs."""
     text = attributes_text(Options(attributes=attributes))
-    return _change("set_attributes", ids, partial(commands.edit, priority=None, attributes=text))
+    return _change("set_attributes", ids, commands.edit, priority=None, attributes=text)
 
 
 def list_workflows(filters: Filters | None = None, **given: Any) -> list[WorkflowStatus]:
@@ -225,14 +229,18 @@ def pause(queues: str | Iterable[str]) -> int:
         control.pause("default")
     """
     names = _check_queue_names(queues)
-    changed: int = calls.as_step("pause", lambda: sum(rows.pause() for rows in _get_queues(names)))
+    changed: int = calls.change_setting(
+        "pause", names, lambda: sum(rows.pause() for rows in _get_queues(names))
+    )
     return changed
 
 
 def unpause(queues: str | Iterable[str]) -> int:
     """Unpause queues, and return how many of them were paused. Unknown names are handled as in `pause()`."""
     names = _check_queue_names(queues)
-    changed: int = calls.as_step("unpause", lambda: sum(rows.unpause() for rows in _get_queues(names)))
+    changed: int = calls.change_setting(
+        "unpause", names, lambda: sum(rows.unpause() for rows in _get_queues(names))
+    )
     return changed
 
 
@@ -266,7 +274,7 @@ def set_latest_version(name: str) -> None:
     This raises `AppVersion.DoesNotExist` if the version is not registered.
     """
     version = check_identifier("app version", name)
-    promoted: Any = calls.as_step("set_latest_version", lambda: set_latest(version))
+    promoted: Any = calls.change_setting("set_latest_version", version, lambda: set_latest(version))
     return promoted  # None, or an awaitable for the async variant
 
 
@@ -301,7 +309,9 @@ def use_database(alias: str) -> AbstractContextManager[None]:
     Runs that are enqueued inside the block are still routed as usual, and an existing handle still uses its
     run's database. The package's SQL functions always act on the database in which they are called.
     """
-    check_outside_workflow("control.use_database()")
+    # The recorded calls of a task can't leave its own database.
+    check = check_may_read if alias == routing.current_unchecked() else check_outside_workflow
+    check("control.use_database()")
     if alias not in (known := routing.aliases()):
         raise InvalidOption(f"The database {quoted(alias)} holds no queues. Choose from {', '.join(known)}.")
     return routing.DatabaseScope(alias, pinned=True)
@@ -317,15 +327,14 @@ def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
 
     Raise InsideWorkflow in a workflow function, because a replay could read different data.
     """
-    check_outside_workflow(f"control.{call}")
+    check_may_read(f"control.{call}")
     using = alias or routing.current()
     found: T = perform(call, lambda: at_once(lambda: read(using)))
     return found
 
 
-def _change(verb: str, ids: Runs, act: Callable[..., commands.Changes]) -> list[str]:
-    runs = get_addresses(ids)
-    changed: list[str] = calls.as_step(verb, lambda: calls.change_each(runs, act))
+def _change(verb: str, ids: Runs, command: Callable[..., commands.Changes], **options: Any) -> list[str]:
+    changed: list[str] = calls.change_runs(verb, get_addresses(ids), command, **options)
     return changed
 
 
@@ -340,7 +349,7 @@ def _change_pauses(verb: str, given: str | Iterable[str], change: Callable[[str,
             count += any(changes)
         return count
 
-    changed: int = calls.as_step(verb, change_all)
+    changed: int = calls.change_setting(verb, names, change_all)
     return changed
 
 

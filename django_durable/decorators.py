@@ -347,7 +347,7 @@ class Debounced(Generic[P, R]):
         The run takes the arguments, options and context of this call.
         """
         from django_durable.workflows.calls import children
-        from django_durable.workflows.calls.enqueues import unrecorded_in_task_transaction
+        from django_durable.workflows.calls.task_calls import unrecorded_in_task_transaction
 
         declaration, options = self.enqueuer.declaration, self.enqueuer.options
         declaration.check_call(args, kwargs)

@@ -16,6 +16,7 @@ SET_EVENT = "durable.set_event"
 WRITE_STREAM = "durable.write_stream"
 CLOSE_STREAM = "durable.close_stream"
 STATUS = "durable.status"
+VALUES = ("durable.now", "durable.uuid4", "durable.random")
 
 # A wait is recorded when it is over. Only a sleep is recorded when it begins, with the time of its end.
 SLEEP = "durable.sleep"
@@ -38,6 +39,7 @@ TIMERS = (RECV_TIMER, GET_EVENT_TIMER, RESULT_TIMER, WAIT_FIRST_TIMER)
 RETRIES = "durable.retries"
 GIVEN_UP = "durable.given_up"  # a call that an async workflow function has cancelled
 ASYNCIO_TIMER = "durable.asyncio_timer"  # a timer of an async workflow function, under a negative number
+EARLIER_CALLS = "durable.earlier_calls"  # what a retried task has set aside, under a negative number
 
 # Prefixes
 PATCH = "durable.patch:"  # followed by the name of the patch

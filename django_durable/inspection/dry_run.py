@@ -243,6 +243,10 @@ def replay(workflow_id: str, using: str) -> Replay:
         host = Host(NoWriter(using), is_dry_run=True)
         journal = Journal(run, history, host, Stop(run), is_async=declaration.is_async)
         context = ReplayContext(journal, depth(using))
+        if row.status in ACTIVE and context.task is not None and context.task.is_open:
+            # Any code fits the history of a plain task, and calling it would really do its work.
+            cause = _check_follow_ups(row, using)
+            return Replay(workflow_id, row.name, count, 0, cause, cause=cause)
         body = Body(context, declaration)
         end = _call_body(body)
     if body.argument_error is not None:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from django_durable.models.workflow import WorkflowQuerySet
 from django_durable.runs import commands
-from django_durable.workflows.calls.base import RunAddress, change_each
+from django_durable.workflows.calls.base import RunAddress
+from django_durable.workflows.calls.commands import change_each
 
 
 class RowRuns(WorkflowQuerySet):

@@ -112,11 +112,10 @@ def load_enum(data: list[Any]) -> Enum:
     kind, key = _split_record(data)
     if not issubclass(kind, Enum):
         raise ClassChanged(f"{type_name(kind)} is no longer an enum")
-    if issubclass(kind, Flag) and type(key) is int:
-        return kind(key)
-    if key not in kind.__members__:
+    is_flag = issubclass(kind, Flag) and type(key) is int
+    if not is_flag and key not in kind.__members__:
         raise ClassChanged(f"{type_name(kind)} has no member {key!r}")
-    member: Enum = kind.__members__[key]
+    member: Enum = kind(key) if is_flag else kind.__members__[key]
     return member
 
 

@@ -9,7 +9,16 @@ from typing import Any
 from django.db.models import Q, QuerySet
 
 from django_durable.core.header_keys import CALL_HEADER, FORMAT_HEADER
-from django_durable.core.record_names import ASYNCIO_TIMER, CURSOR, ENQUEUES, GIVEN_UP, RETRIES, SLEEP, TIMERS
+from django_durable.core.record_names import (
+    ASYNCIO_TIMER,
+    CURSOR,
+    EARLIER_CALLS,
+    ENQUEUES,
+    GIVEN_UP,
+    RETRIES,
+    SLEEP,
+    TIMERS,
+)
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, Undo, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.configured import covers_errors
@@ -30,7 +39,8 @@ PAYLOAD_COLUMNS: dict[Any, tuple[str, ...]] = {
 }
 # The engine's own records are always JSON. They hold times, counts and primary keys.
 ALWAYS_JSON: dict[Any, Q] = {
-    StepOutput: Q(name__in=(SLEEP, *TIMERS, RETRIES, GIVEN_UP, ASYNCIO_TIMER)) | Q(name__startswith=CURSOR),
+    StepOutput: Q(name__in=(SLEEP, *TIMERS, RETRIES, GIVEN_UP, ASYNCIO_TIMER, EARLIER_CALLS))
+    | Q(name__startswith=CURSOR),
     StreamEntry: Q(key__startswith=SELECTION),
 }
 

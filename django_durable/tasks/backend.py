@@ -176,7 +176,7 @@ class DurableBackend(BaseBackend):
         """
         # Import these lazily, because tasks are declared before the models are loaded.
         from django_durable.tasks import storage
-        from django_durable.workflows.calls.enqueues import unrecorded_in_task_transaction
+        from django_durable.workflows.calls.task_calls import unrecorded_in_task_transaction
 
         call = self.prepare_call(task, args, kwargs)
         if self.option(task, "unique") is True:

@@ -316,7 +316,8 @@ class TaskAttempt:
         # Outside a worker, a test may have patched the backend.
         backend = _get_shared_backend(self.task.backend) if context.host.in_worker else None
         # A run that recorded calls before its task became isolated has to replay them in the worker.
-        self.limits = None if context.history or context.is_dry_run else get_limits(self.task, backend)
+        has_records = context.history or context.journal.earlier_calls
+        self.limits = None if has_records or context.is_dry_run else get_limits(self.task, backend)
         self.target: Target | None = None
         if self.limits is not None and self._may_start_process():
             self.target = Target("task", self.run.name, self.task.func.__module__, bind_task, self.limits)

@@ -108,6 +108,7 @@ class Body:
                 if context.branches.may_race:
                     context.deliveries.timers.close()
                     await self._cancel_branches()
+                if context.branches.background:
                     await threads.wait_uncancellable(context.branches.background)
                 context.branches.variables = None
                 if context.activity.thread_calls:

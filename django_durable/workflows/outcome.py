@@ -40,8 +40,8 @@ from django_durable.runs.commands import reset_failed_steps
 from django_durable.runs.reasons.starvation import warn_about_starvation
 from django_durable.runs.writes import Change, ChildrenRejected, Deferral, Ending, Evidence
 from django_durable.workflows.body import Body
-from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.sleep import database_time
+from django_durable.workflows.calls.task_calls import mark_suspended
 from django_durable.workflows.calls.versioning import restart
 from django_durable.workflows.faults import (
     Fault,
@@ -154,7 +154,7 @@ def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outco
     wait = _add_timers(context, suspended.wait) if context.is_async else suspended.wait
     if has_long_history(context):  # The run has replayed it, and will have to do so again.
         warn_about_long_replay(context)
-    mark_suspended(context)
+    mark_suspended(context, suspended.wait)
     if wait.is_sleep and not get_waiting_calls(context):
         return Waiting(wait)
     if not suspended.is_written:
@@ -217,6 +217,9 @@ def _find_failure_origin(context: WorkflowContext, error: BaseException) -> Fail
     given_up = [number for number, reach in context.branches.given_up.items() if reach >= origin.then - 1]
     failed = numbering.numbers(origin.steps) if numbering.has_branches else origin.steps
     dropped = {context.awaited.get_step_to_retry(step, context.history) for step in (*failed, *given_up)}
+    task = context.task
+    if task is not None and task.is_open and not task.has_begun:
+        return FailureOrigin(tuple(sorted(dropped)), LAST)  # Its retry must not repeat the other calls.
     if not numbering.has_branches:
         return origin._replace(steps=tuple(sorted(dropped)))
     dropped.update(numbering.taken_from(origin.then))

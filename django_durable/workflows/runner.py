@@ -406,6 +406,10 @@ async def _call_async_body(execution: Execution, body: Body, retries: UserCodeRe
     value = None
     error = None
     try:
+        if context.history and context.task is not None and context.task.is_open:
+            # Its calls begin on the event loop, and may be concurrent, so it can't depart from them later.
+            await in_thread(context.task.depart)
+            return None
         if is_outdated(context, body.declaration):
             await in_thread(partial(bring_up_to_date, context, body.declaration))
         with execution:

@@ -41,7 +41,14 @@ def comes(kind, other):
 
 
 def change(run, statement, params, **wakes):
-    call = {"step": 1, "name": "call", "call_key": None, "output": "null", "record_serialization": "json"}
+    call = {
+        "step": 1,
+        "name": "call",
+        "call_key": None,
+        "output": "null",
+        "record_serialization": "json",
+        "fingerprints": None,
+    }
     return Change(
         run.fence, statement, {**call, **params, "serialization": "json"}, Evidence.CHECKPOINT, **wakes
     )

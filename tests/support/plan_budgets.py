@@ -93,7 +93,14 @@ CHILD = {
     "attributes": "{}",
     "headers": "{}",
 }
-CALL = {**GIVEN_UP, "step": 99, "call_key": None, "output": "null", "record_serialization": "json"}
+CALL = {
+    **GIVEN_UP,
+    "step": 99,
+    "call_key": None,
+    "output": "null",
+    "record_serialization": "json",
+    "fingerprints": None,
+}
 MESSAGE = {"receivers": IDS, "topic": "t", "payload": "1", "serialization": "json", "idempotency_key": None}
 WITNESSES = {"witnesses": IDS, "steps": [99] * 20, "servers": [], "xids": [], "ages": [1.0] * 20}
 TOPICS = {"ids": [IDS[0], None], "topics": ["message t", "event other7 key"]}
@@ -233,7 +240,9 @@ EXECUTION = {
     "update_replaced_step": Wanted(
         {**CALL, **dict.fromkeys(("error", "child", "fingerprints")), "serialization": "json"}
     ),
-    "update_suspended_step": Wanted({**CALL, "seq": 1}),
+    "update_activity_once": Wanted({**CALL, "entry": '{"event": "other_arguments"}'}, 200),
+    "update_step_marks": Wanted({**CALL, "marks": "{}"}),
+    "delete_earlier_calls": Wanted({**CALL, "steps": "{1,2}", "headers": '{"min_format": 8}'}, 200),
     "insert_cursor": Wanted(
         {
             **CALL,

@@ -62,6 +62,9 @@ EVENTS = {
     "reject": gettext_lazy("Rejected %(tool)s"),
     "recover": gettext_lazy("Queued again after losing its worker %(worker)s"),
     "park": gettext_lazy("Quarantined after losing its worker %(worker)s"),
+    "other_arguments": gettext_lazy(
+        "Step %(step)s got the record of a call with other arguments, so work may have been skipped"
+    ),
 }
 
 

@@ -1,4 +1,4 @@
-"""Code that durable calls share to find a run's database, record their results, and run commands.
+"""Code that durable calls share to find a run's database and record their results.
 
 A call's effect, such as a sent message, is committed together with its checkpoint. See docs/architecture.md
 for the ways to write both.
@@ -15,21 +15,18 @@ from typing import Any, NamedTuple, TypeVar
 from django.db import connections
 
 from django_durable import compat
-from django_durable.core.record_names import build_record_name
 from django_durable.core.run import Wait
 from django_durable.database import routing, statements
 from django_durable.database.locks import retry_while_locked, short_lock_waits
 from django_durable.database.retry import retry_on_outage, run_in_transaction
-from django_durable.exceptions import Cancel, Superseded, WorkflowNotFound
+from django_durable.exceptions import Superseded, WorkflowNotFound
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
-from django_durable.registry import workflows
-from django_durable.runs import commands as cancels
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.runs.commands import Changes
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Write
 from django_durable.workflows.replay.history import read_step
-from django_durable.workflows.replay.records import Operation, Raised, at_once, converted, raised, replayed
+from django_durable.workflows.replay.records import Operation, Raised, at_once, decoded, raised, replayed
+from django_durable.workflows.replay.task_history import EarlierCall
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -37,8 +34,6 @@ from django_durable.workflows.runtime.context import (
     running_workflow,
     step_number,
 )
-from django_durable.workflows.runtime.driver import is_plain_call, perform
-from django_durable.workflows.runtime.guards import warn_if_thread_of_body
 
 E = TypeVar("E", bound=BaseException)
 R = TypeVar("R")
@@ -114,9 +109,26 @@ def record_call(context: WorkflowContext, name: str, write: Callable[[int], Any]
     error is recorded as the call's result.
     """
     number, recorded = context.begin_call(name, title=name)
+    task = context.task
+    call = task and task.count(name, number)
     if recorded is not None:
         return at_once(lambda: replayed(recorded))
-    return at_once(lambda: recording_errors(context, number, name, partial(write, number)))
+
+    def execute() -> Any:
+        if task and call and (earlier := task.find_earlier(call)):
+            return record_copy(context, number, name, earlier)
+        return recording_errors(context, number, name, partial(write, number))
+
+    return at_once(execute)
+
+
+def record_copy(
+    context: WorkflowContext, number: int, name: str, earlier: EarlierCall, fingerprints: str | None = None
+) -> Any:
+    """Record and return the result that a call had in an earlier attempt of a task."""
+    checkpoint = Checkpoint.of(context.run, number, name, earlier.output, serialization=earlier.serialization)
+    context.journal.record(checkpoint._replace(fingerprints=fingerprints))
+    return decoded(checkpoint)
 
 
 def recording_errors(
@@ -142,10 +154,15 @@ def recording_errors(
 
 
 def build_checkpoint(
-    context: WorkflowContext, number: int, name: str, value: Any, child: str | None = None
+    context: WorkflowContext,
+    number: int,
+    name: str,
+    value: Any,
+    child: str | None = None,
+    fingerprints: str | None = None,
 ) -> Checkpoint:
     output = serializer.encode(value, f"the result of {name}", context.run.serialization)
-    return Checkpoint.of(context.run, number, name, output, child=child)
+    return Checkpoint.of(context.run, number, name, output, child=child)._replace(fingerprints=fingerprints)
 
 
 def record_result(context: WorkflowContext, number: int, name: str, result: Any) -> Any:
@@ -182,6 +199,7 @@ def build_change(
         "step": number,
         "name": name,
         "call_key": getattr(number, "key", None),
+        "fingerprints": None,
         "output": serializer.encode(None, "the result", context.run.serialization),
         "record_serialization": context.run.serialization,
     }
@@ -207,11 +225,10 @@ def build_poll(context: WorkflowContext, statement: str, params: Mapping[str, An
 
 def commit_poll(context: WorkflowContext, poll: Change, suspension: Wait | None) -> Any:
     """Commit a poll and return its rows. If possible, suspend the run in that commit if it finds nothing."""
-    is_task = workflows.get(context.run.name).may_do_without_steps
     # Threads and asyncio tasks may still be running the workflow's code, a Django task must first record
     # that it is waiting, and a signal receiver may reject the suspension.
     is_busy = context.is_async or context.activity.thread_calls
-    if suspension is None or is_busy or is_task or context.host.writer.has_receivers():
+    if suspension is None or is_busy or context.task is not None or context.host.writer.has_receivers():
         return context.journal.commit(poll)
     return context.journal.poll(poll, suspension)
 
@@ -286,61 +303,3 @@ def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
 def depth(using: str) -> int:
     """Return the number of open atomic blocks on this thread's connection."""
     return compat.get_atomic_depth(connections[using])
-
-
-def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = lambda value: value) -> Any:
-    """Call `act` to perform a command such as a retry. In a workflow, record it so that it happens once.
-
-    The function `becomes` converts the result for the caller.
-    """
-    warn_if_thread_of_body()
-    if is_plain_call():
-        return becomes(act())
-    return perform(f"{verb}()", lambda: converted(_begin(verb, act), becomes))
-
-
-def _begin(verb: str, act: Callable[[], Any]) -> Operation:
-    context = current_workflow()
-    if context is None:
-        return at_once(lambda: guarded(act))
-    name = build_record_name(verb)
-
-    def command(number: int) -> Any:
-        return transact(context, act, partial(build_checkpoint, context, number, name), own_row_first=False)
-
-    return record_call(context, name, command)
-
-
-def change_each(runs: Sequence[RunAddress], command: Callable[..., Changes]) -> list[str]:
-    """Call `command(ids, using=…)` once for each database, and return the ids of all runs that it changed.
-
-    If only one run is given and the command refuses to change it, raise an exception that says why.
-    """
-    changed: list[str] = []
-    for using, ids in by_database(runs).items():
-        changes = command(ids, using=using)
-        if len(runs) == 1 and changes.refused and not changes.changed:
-            raise changes.explain_refusal(ids[0], using)
-        changed += changes.changed
-    return changed
-
-
-def cancel(runs: Sequence[RunAddress], *, reason: str, cascade: bool) -> Any:
-    """Cancel runs and return their ids. Inside a workflow function, this is a recorded step.
-
-    If the calling run is among them, cancel the others first, and then raise Cancel to end it.
-    """
-    context = current_workflow()
-    ids = [run.id for run in runs]
-    own = None if context is None else context.run.id
-    if not cascade and set(ids) == {own}:
-        raise Cancel(reason)
-
-    act = partial(cancels.cancel, reason=reason, cascade=cascade, own=own)
-
-    def ended(changed: list[str]) -> list[str]:
-        if own in changed:
-            raise Cancel(reason or (cancels.PARENT_CANCELLED if own not in ids else ""))
-        return changed
-
-    return as_step("cancel", lambda: change_each(runs, act), ended)

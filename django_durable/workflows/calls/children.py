@@ -32,10 +32,10 @@ from django_durable.workflows.calls.enqueues import (
     Enqueue,
     record_enqueue,
     replays_without_blocking,
-    unrecorded_in_task_transaction,
 )
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.calls.results import await_result
+from django_durable.workflows.calls.task_calls import unrecorded_in_task_transaction
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised, at_once, converted
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
@@ -155,7 +155,7 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
 
 def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     context = required(name)
-    context.check_no_transaction(f"{name}()")
+    context.begin_step_or_wait(f"{name}()")
     start = _start(context, name, options, call, is_awaited=True)
     context.awaited.begin_wait(context.journal.calls)
     started = context.numbering.last

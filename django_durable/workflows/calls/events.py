@@ -21,7 +21,6 @@ from django_durable.database.statements import Rows
 from django_durable.exceptions import Superseded, WorkflowNotFound
 from django_durable.models import Event
 from django_durable.payloads import serializer
-from django_durable.registry import workflows
 from django_durable.runs.fingerprints import build_publisher_mark
 from django_durable.runs.ownership import still_owned
 from django_durable.runs.reports import INTERVAL
@@ -107,7 +106,7 @@ def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> D
     context = current_workflow()
     if context is None:
         return _get_outside(run, key, seconds or 0)
-    context.check_no_transaction("get_event()")
+    context.begin_step_or_wait("get_event()")
     number = context.take_number()
     timer_number = context.take_number()
     context.numbering.noted_wait = Awaited(events=((run.id, key),), runs=(run.id,) if seconds is None else ())
@@ -167,8 +166,8 @@ def _get(
 
 
 def _record_copy(context: WorkflowContext, number: int, value: Any, publisher: str) -> Any:
-    checkpoint = base.build_checkpoint(context, number, GET_EVENT, value)
-    context.journal.record(checkpoint._replace(fingerprints=build_publisher_mark(publisher)))
+    mark = build_publisher_mark(publisher)
+    context.journal.record(base.build_checkpoint(context, number, GET_EVENT, value, fingerprints=mark))
     return value
 
 
@@ -242,7 +241,7 @@ def _is_replayed_report() -> bool:
     if context is None or context.numbering.highest >= context.numbering.highest_recorded:
         return False
     # A task does its work between the recorded calls, so a retry really starts over.
-    return not workflows.get(context.run.name).may_do_without_steps
+    return context.task is None
 
 
 def _submit(context: WorkflowContext, value: Any, delay: float = 0.0) -> None:

@@ -62,7 +62,7 @@ def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation | No
     results.check_not_own_run(enclosing_workflow(), ids, "gather()")
     if context is None:
         return _gather_outside(get_addresses(runs), return_exceptions)
-    context.check_no_transaction("gather()")
+    context.begin_step_or_wait("gather()")
     numbers = [context.take_number() for _ in ids]
     context.numbering.noted_wait = Awaited(runs=ids, needs_all=True)
     gathering = _gather(context, numbers, ids, return_exceptions)
@@ -154,7 +154,7 @@ def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta
         results.check_not_own_run(enclosing_workflow(), ids, "wait_first()")
     if context is None:
         return _wait_first_outside(get_addresses(runs), seconds)
-    context.check_no_transaction("wait_first()")
+    context.begin_step_or_wait("wait_first()")
     context.awaited.begin_wait(context.journal.calls)
     known = None if topics else context.awaited.find_first(ids)
     number = context.take_number(waits=known is None)

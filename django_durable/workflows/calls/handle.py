@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
-from functools import partial
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from asgiref.sync import sync_to_async
 from django.db.models import Q
 
 from django_durable.core.header_keys import FOLLOWS_HEADER
-from django_durable.core.record_names import STATUS, TIMERS
+from django_durable.core.record_names import TIMERS
 from django_durable.core.states import Status
 from django_durable.core.validators import mark_alters_data
 from django_durable.database import routing, statements
@@ -24,14 +23,15 @@ from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
 from django_durable.runs import commands
 from django_durable.runs.tasks import AnyTaskResult
-from django_durable.workflows.calls import base as calls
+from django_durable.workflows.calls import commands as calls
 from django_durable.workflows.calls import results
-from django_durable.workflows.calls.base import RunAddress, find, observe
+from django_durable.workflows.calls.base import RunAddress, find
 from django_durable.workflows.calls.sleep import check_timeout
+from django_durable.workflows.calls.task_calls import record_status, unrecorded_in_task_transaction
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised
-from django_durable.workflows.runtime.context import check_outside_workflow, current_workflow
+from django_durable.workflows.runtime.context import check_may_read, current_workflow
 from django_durable.workflows.runtime.driver import perform, twin
 
 if TYPE_CHECKING:
@@ -211,7 +211,7 @@ class Handle(Generic[R]):
 
         This is meant for templates, which can't wait for a result.
         """
-        check_outside_workflow("result_now")
+        check_may_read("result_now")
         found = results.read_results([self.id], self.using)
         results.check_found([self.id], found)
         return found[self.id].outcome() if found[self.id].status == Status.SUCCESS else None
@@ -245,7 +245,7 @@ class Handle(Generic[R]):
 
     def resume(self, *, queue: str | None = None) -> None:
         """Put a cancelled or quarantined run back in its queue, keeping its recorded steps."""
-        return self._do("resume", partial(commands.resume, queue=queue))
+        return self._do("resume", commands.resume, queue=queue)
 
     def retry(self) -> None:
         """Put a failed run back in its queue, to continue from the step that failed."""
@@ -253,12 +253,12 @@ class Handle(Generic[R]):
 
     def steps(self) -> list[RecordedStep]:
         """Return a `RecordedStep` for each durable call in the run's history, in order."""
-        check_outside_workflow("steps()")
+        check_may_read("steps()")
         return perform("steps()", lambda: records.at_once(lambda: read_steps(self.record.id, self.using)))
 
     def follow_ups(self) -> list[Handle]:
         """Return the handles of the runs that undo this run or handle its failure, oldest first."""
-        check_outside_workflow("follow_ups()")
+        check_may_read("follow_ups()")
         return perform("follow_ups()", lambda: records.at_once(self._read_follow_ups))
 
     def _read_follow_ups(self) -> list[Handle]:
@@ -269,7 +269,7 @@ class Handle(Generic[R]):
 
         Without `to_step` nothing is deleted: the workflow function replays its whole history and continues.
         """
-        return self._do("rewind", partial(commands.rewind, to_step=to_step))
+        return self._do("rewind", commands.rewind, to_step=to_step)
 
     def fork(
         self, from_step: int | None = 1, *, new_id: str | None = None, app_version: str | None = None
@@ -282,8 +282,15 @@ class Handle(Generic[R]):
             new_id: The id of the copy. By default, one is generated.
             app_version: The version that a worker must have to execute the copy.
         """
-        fork = partial(commands.fork, from_step=from_step, new_id=new_id, app_version=app_version)
-        return calls.as_step("fork", lambda: self._apply(fork), lambda ids: Handle(ids[0], self._using))
+        return calls.change_runs(
+            "fork",
+            [get_address(self)],
+            commands.fork,
+            lambda ids: Handle(ids[0], self._using),
+            from_step=from_step,
+            new_id=new_id,
+            app_version=app_version,
+        )
 
     def delete(self) -> None:
         """Delete a run that has ended, together with its history."""
@@ -305,22 +312,20 @@ class Handle(Generic[R]):
 
         Inside a workflow function the check is recorded.
         """
-        return records.converted(self._observation(), lambda status: self)
+        return records.converted(self._observation(is_used=False), lambda status: self)
 
-    def _do(self, verb: str, command: Callable[..., commands.Changes]) -> Any:
-        return calls.as_step(verb, lambda: self._apply(command))
-
-    def _apply(self, command: Callable[..., commands.Changes]) -> list[str]:
-        return calls.change_each([RunAddress(self.id, self.using)], command)
+    def _do(self, verb: str, command: Callable[..., commands.Changes], **options: Any) -> Any:
+        return calls.change_runs(verb, [get_address(self)], command, **options)
 
     def _observe(self) -> Any:
-        return perform("status", self._observation, instead="astatus()")
+        with unrecorded_in_task_transaction():
+            return perform("status", self._observation, instead="astatus()")
 
-    def _observation(self) -> Operation:
+    def _observation(self, *, is_used: bool = True) -> Operation:
         context = current_workflow()
         if context is None:
             return records.at_once(self._status)
-        return observe(context, STATUS, self._status)
+        return record_status(context, self._status, is_used=is_used)
 
     @property
     def _rows(self) -> QuerySet[WorkflowStatus]:

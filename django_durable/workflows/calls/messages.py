@@ -25,6 +25,7 @@ from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.patience import get_reply_time
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
+from django_durable.workflows.calls.task_calls import NO_PAYLOAD, NewCall, record_effects
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_topics
 from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation
@@ -79,24 +80,31 @@ def _send(
         deliver = partial(base.guarded, partial(_deliver, runs, row), own_row_first=False)
         return records.converted(records.at_once(deliver), to_answer)
 
-    def write(number: int) -> Any:
+    def write(call: NewCall) -> Any:
+        receivers = [each for each, earlier in zip(ids, call.earlier, strict=True) if earlier is None]
         tag = context.run.serialization
         outputs = {
             "output": serializer.encode(to_answer(True), "the result", tag),
             "late_output": serializer.encode(to_answer(False), "the result", tag),
         }
-        change = base.build_change(context, number, SEND, "insert_sent_messages", {**row, "receivers": ids})
-        wakes = f"message {row['topic']}" if ids else None
+        change = base.build_change(context, call.number, SEND, "insert_sent_messages", row)
         change = change._replace(
-            params={**change.params, **outputs}, topic=wakes, recipients=ids, queue=context.run.queue
+            params={**change.params, **outputs, "receivers": receivers, "fingerprints": call.fingerprints},
+            topic=f"message {row['topic']}" if receivers else None,
+            recipients=receivers,
+            queue=context.run.queue,
         )
         recipients = context.journal.commit(change)
         _warn_about_ended(recipients, row["topic"])
         if not context.is_async:
             context.mailbox.sent_at_call = context.journal.calls
-        return serializer.decode(*recipients[0][2:]) if has_answer else None
+        return serializer.decode(*recipients[0][2:]) if has_answer and recipients else None
 
-    return context.on_loop_if_recorded(records.converted(base.record_call(context, SEND, write), to_answer))
+    effects = [(each, row["topic"], idempotency_key) for each in ids]
+    # A key says that the message is the same, whatever its payload.
+    payload = message if idempotency_key is None else NO_PAYLOAD
+    sending = record_effects(context, SEND, effects, write, payload=payload)
+    return context.on_loop_if_recorded(records.converted(sending, to_answer))
 
 
 def _deliver(runs: Sequence[RunAddress], row: dict[str, Any]) -> bool:
@@ -130,7 +138,7 @@ def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | No
     context = required("recv()")
     check_identifier("topic", topic, optional=True)
     seconds = check_timeout("recv()", timeout)
-    context.check_no_transaction("recv()")
+    context.begin_step_or_wait("recv()")
     number = context.take_number()
     timer_number = context.take_number()
     context.numbering.noted_wait = Awaited(mailboxes=(topic or "",))

@@ -109,7 +109,7 @@ def check_timeout(call: str, timeout: timedelta | float | None) -> float | None:
 def sleep(delay: timedelta | float) -> DurableCall:
     context = required("sleep()")
     seconds = to_seconds("the delay of sleep()", delay)
-    context.check_no_transaction("sleep()")
+    context.begin_step_or_wait("sleep()")
     number = context.take_number()
     context.numbering.noted_wait = Awaited()
     sleeping = _sleep(context, number, seconds)

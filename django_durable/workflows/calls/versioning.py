@@ -23,6 +23,9 @@ def patch(name: str) -> DurableCall:
     True is recorded as a step, so that every replay gets the same answer. False uses no step number.
     """
     context, marker = _marker(name, "patch()")
+    task = context.task
+    if task is not None and task.is_open and any(row.name == marker for row in context.history.values()):
+        task.make_room(context.numbering.next, marker)  # An earlier attempt may have got here by more calls.
     recorded = context.history.get(context.numbering.next)
     if recorded is not None and recorded.name != marker:
         return _answer(False)

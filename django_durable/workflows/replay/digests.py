@@ -75,7 +75,7 @@ def build_digest(run_id: str, number: int, call: Call) -> str | None:
     return OutlinedCall.of(call).hash(run_id, number, secrets[0]) if secrets else None
 
 
-def has_changed(digest: str, run_id: str, number: int, step: StepDeclaration, call: Call) -> bool:
+def has_changed(digest: str, run_id: str, number: int, step: StepDeclaration | None, call: Call) -> bool:
     """Return whether the call's arguments differ from those that were hashed into `digest`.
 
     Return False if they can't be compared, for example because SECRET_KEY has been replaced.
@@ -86,7 +86,8 @@ def has_changed(digest: str, run_id: str, number: int, step: StepDeclaration, ca
         if current == digest:
             return False
         if current[:LENGTH] == digest[:LENGTH]:
-            return all(each.hash(run_id, number, secret) != digest for each in outlined.iter_spellings(step))
+            spellings = () if step is None else outlined.iter_spellings(step)
+            return all(each.hash(run_id, number, secret) != digest for each in spellings)
     return False
 
 

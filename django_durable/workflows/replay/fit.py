@@ -17,12 +17,12 @@ from django.utils.functional import cached_property
 
 from django_durable.core.record_names import ENQUEUES, PATCH
 from django_durable.exceptions import CallLeftBehind, UnexpectedStep, UnknownPatch
-from django_durable.registry import workflows
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.workflows.replay.branches import Branches
 from django_durable.workflows.replay.legacy import FIRST
 from django_durable.workflows.replay.numbering import Branch, Numbering, get_branch_name, is_keyed
 from django_durable.workflows.replay.result_order import ResultOrder
+from django_durable.workflows.replay.task_history import TaskHistory
 from django_durable.workflows.state.activity import Activity
 from django_durable.workflows.state.journal import Journal
 
@@ -61,6 +61,7 @@ class Fit:
         branches: Branches,
         deliveries: ResultOrder | None,  # None for a sync function
         activity: Activity,
+        task: TaskHistory | None,  # None for a workflow
     ) -> None:
         self._journal = journal
         self._stop = journal.stop
@@ -68,6 +69,7 @@ class Fit:
         self._branches = branches
         self._deliveries = deliveries
         self._activity = activity
+        self._task = task
         self.changed_calls: list[str] = []  # the calls that a dry run has made with other arguments
         self._has_caught_up = False
         self._waiting: set[str] = set()  # the names of the branches that have called `catch_up`
@@ -145,8 +147,8 @@ class Fit:
     def _is_skipped(self, row: StoredCheckpoint) -> bool:
         if row.step < 0 or self._numbering.has_taken(row.step):
             return False
-        if row.name in ENQUEUES and workflows.get(self._journal.run.name).may_do_without_steps:
-            return False  # A retried task may have fewer jobs to enqueue.
+        if self._task is not None and (row.name in ENQUEUES or self._task.is_open):
+            return False  # A retried task may have less to do.
         # A task that was cancelled may have got further the first time.
         owner = self._find_owner(row)
         return not (self._branches.has_cancelled_task if owner is None else owner.was_cancelled)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections import Counter
+from collections.abc import Callable
 from functools import cached_property
 
 from django_durable.core.record_names import ENQUEUES
@@ -18,13 +19,20 @@ from django_durable.workflows.replay.records import replayed
 class TaskEnqueues:
     """Tracks the runs that a Django task has enqueued, so that its retry doesn't enqueue them again."""
 
-    def __init__(self, run: Run, history: dict[int, StoredCheckpoint], using: str) -> None:
+    def __init__(
+        self,
+        run: Run,
+        history: dict[int, StoredCheckpoint],
+        using: str,
+        get_set_aside: Callable[[], dict[str, str]],
+    ) -> None:
         self.last_step = 0  # the highest step number among this execution's enqueues
         self._seen: Counter[str] = Counter()
         self._lock = threading.Lock()
         self._run = run
         self._history = history
         self._using = using
+        self._get_set_aside = get_set_aside  # returns the runs whose checkpoints are gone, by hash
         self._rows = {step: row for step, row in sorted(history.items()) if step > 0 and row.name in ENQUEUES}
         self._awaited = {row.child for row in history.values() if row.child and row.name not in ENQUEUES}
 
@@ -38,9 +46,8 @@ class TaskEnqueues:
 
     @cached_property
     def recorded(self) -> set[str]:
-        return {
-            key[:LENGTH] for each in self.fingerprints.values() for key in (*(each.keys or ()), *each.earlier)
-        }
+        keys = [key for each in self.fingerprints.values() for key in (*(each.keys or ()), *each.earlier)]
+        return {key[:LENGTH] for key in (*keys, *self._get_set_aside())}
 
     @cached_property
     def suspended_after(self) -> int:
@@ -72,7 +79,8 @@ class TaskEnqueues:
     @cached_property
     def runs(self) -> dict[str, str]:
         """Maps a hash of each run's arguments to its id, for all runs that the task previously enqueued."""
-        return {key: run for step in self._rows for key, run in self.runs_at(step).items()}
+        recorded = {key: run for step in self._rows for key, run in self.runs_at(step).items()}
+        return self._get_set_aside() | recorded
 
     @cached_property
     def _seems_woken(self) -> bool:

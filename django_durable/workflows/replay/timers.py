@@ -206,7 +206,7 @@ class Timers:
             self._schedule()
 
     def note_due(self, timer: Timer) -> None:
-        if self._journal.stop.is_ending or self._journal.is_plain_task:
+        if self._journal.stop.is_ending or not self._journal.records_timers:
             timer.fire()
         else:
             self._due[timer.key] = timer

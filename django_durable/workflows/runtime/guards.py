@@ -19,6 +19,7 @@ import threading
 from collections.abc import Callable, Coroutine, Iterable
 from contextlib import suppress
 from functools import lru_cache, partial
+from pathlib import PurePath
 from types import CodeType, FrameType
 from typing import Any, TypeVar
 from weakref import ref
@@ -29,13 +30,14 @@ from django.db.backends.signals import connection_created
 
 from django_durable import compat
 from django_durable.core.header_keys import SHIFTED_HEADER
-from django_durable.core.record_names import ENQUEUES, RETRIES
+from django_durable.core.record_names import RETRIES
 from django_durable.core.run import Run
 from django_durable.registry import workflows
 from django_durable.runs.checkpoints import FIRST_ATTEMPT_MARK
+from django_durable.runs.writes import Change, Evidence
 from django_durable.workflows.instances.tracking import note_statement
 from django_durable.workflows.replay.branches import list_awaits
-from django_durable.workflows.replay.numbering import scope_here
+from django_durable.workflows.replay.numbering import current_task, scope_here
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -62,9 +64,10 @@ THREAD_ENTRIES = {
     "django_durable.worker.pool.threads",
     "django_durable.workflows.runtime.hosting",
 }
-NOT_THE_PROJECT = {"asgiref", "asyncio", "concurrent", "contextlib", "django", "django_durable", "threading"}
+NOT_THE_PROJECT = {"asgiref", "django", "django_durable"}  # even if they are installed from a checkout
 THREAD_CALLERS = (__name__, "django_durable.workflows.runtime.event_loop", "asyncio.", "asgiref.sync")
-LIBRARY_FOLDERS = (sysconfig.get_path("stdlib"), sysconfig.get_path("purelib"), sysconfig.get_path("platlib"))
+PYTHON_FOLDERS = (sysconfig.get_path("stdlib"), "<frozen ")
+LIBRARY_FOLDERS = {"site-packages", "dist-packages"}
 UNKNOWN_LINE = "by an async call"
 WRITES_AGAIN = (
     "Run %s %s writes to the database outside of a step (%s). The write is repeated after "
@@ -88,6 +91,10 @@ OTHER_ARGUMENTS = (
     "Run %s %s replayed call %d, %s, with other arguments than the recorded ones. The call only returned its "
     "recorded result, so work may be skipped or done twice. Read rows, clocks and random numbers in a step, "
     "sort sets, and use patch() when you change the calls of a workflow."
+)
+OTHER_PAYLOAD = (
+    "Run %s %s repeated call %d, %s, with another payload. It wasn't sent, because an earlier attempt has "
+    "sent a message to the same run on the same topic. Give each message its own idempotency_key."
 )
 LONG_HISTORY = 1000  # records
 RECORDS_PER_CHILD = 5  # its start, wait_first() and its timer, its result, and a step that uses the result
@@ -149,24 +156,55 @@ def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None
     compat.add_execute_wrapper(connection, _check_query)
 
 
-def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
-    if (context := current_workflow()) is not None:
-        context.journal.await_children()  # The query may look for a run that the body has just started.
-        if isinstance(sql, str) and (query := QUERY.match(sql)):
-            _warn_about_query(context, is_write=bool(query["write"]))
-    elif isinstance(sql, str):
-        note_statement(sql, rest[0])
-    return execute(sql, *rest)
+def _check_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool, details: Any) -> Any:
+    context = current_workflow()
+    if context is None:
+        if isinstance(sql, str):
+            note_statement(sql, params)
+        return execute(sql, params, many, details)
+    context.journal.await_children()  # The query may look for a run that the body has just started.
+    query = QUERY.match(sql) if isinstance(sql, str) else None
+    if query is None:
+        return execute(sql, params, many, details)
+    # A task's queries are unsafe only once it is replayed, which takes a step or a wait.
+    task = context.task
+    if query["write"]:
+        if task is None or task.has_begun:
+            _report_query(partial(_warn_about_line, context, "write_in_body", WRITES_AGAIN))
+    elif task is None or task.had_begun:
+        _report_query(partial(_warn_about_line, context, "query_in_body", READS_AGAIN))
+    else:
+        result = execute(sql, params, many, details)
+        if task.has_begun or _has_several_rows(details["cursor"]):
+            _report_query(context.loops.queries.add)
+        return result
+    return execute(sql, params, many, details)
 
 
-def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
-    """Warn that the workflow function is querying the database outside a step.
+def _has_several_rows(cursor: Any) -> bool:
+    """Return whether a query has returned several rows, or may do so through `QuerySet.iterator()`."""
+    return cursor.rowcount > 1 or getattr(cursor, "name", None) is not None
+
+
+def warn_about_loop(context: WorkflowContext, step: str) -> None:
+    """Warn about a task's queries if it calls this step from the same line again, as in a loop over rows."""
+    loops = context.loops
+    if not loops.queries:
+        return
+    call = step, find_project_line(compat.walk_stack(inspect.currentframe()))
+    if call not in loops.steps:
+        loops.steps.add(call)
+        return
+    while loops.queries:
+        _warn_about_line(context, "query_in_body", READS_AGAIN, loops.queries.pop())
+
+
+def _report_query(report: Callable[[str], object]) -> None:
+    """Call `report` with the line of the workflow function that is making the current query.
 
     Ignore queries that django_durable causes, for example by loading a model argument or calling a context
     hook.
     """
-    if workflows.get(context.run.name).may_do_without_steps and not _has_steps(context, is_write=is_write):
-        return
     frames: list[FrameType] = []
     for frame in compat.walk_stack_of_query(inspect.currentframe()):
         module = compat.get_module_name(frame)
@@ -178,36 +216,36 @@ def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
     line = find_project_line(frames)
     if not (module in THREAD_ENTRIES or (module in CALLERS_OF_CODE and line)):
         return
-    event, message = ("write_in_body", WRITES_AGAIN) if is_write else ("query_in_body", READS_AGAIN)
-    warn = partial(_warn_about_line, context, event, message)
     scope = scope_here.get()
     if line or scope is None or (task := scope.runs_in) is None:
-        warn(line or UNKNOWN_LINE)
+        report(line or UNKNOWN_LINE)
     else:  # The line is in the task that awaits the query, which may not be suspended yet.
         with suppress(RuntimeError):  # The loop is closed.
-            task.get_loop().call_soon_threadsafe(
-                lambda: warn(_find_awaiting_line(task) or scope.line or UNKNOWN_LINE)
-            )
-
-
-def _has_steps(context: WorkflowContext, *, is_write: bool) -> bool:
-    """Return whether a Django task uses durable calls, which make its queries outside steps unsafe."""
-    if is_write:
-        return context.journal.calls > 0
-    return any(row.name not in ENQUEUES for row in context.history.values())
+            task.get_loop().call_soon_threadsafe(lambda: report(_find_awaited_line() or UNKNOWN_LINE))
 
 
 def find_project_line(frames: Iterable[FrameType]) -> str:
     """Return the file and line of the first frame that belongs to the project, or an empty string."""
     for frame in frames:
-        if _is_in_project(frame.f_globals.get("__name__")):
+        if is_own_code(frame):
             return f"{frame.f_code.co_filename}:{frame.f_lineno}"
     return ""
 
 
+def is_own_code(frame: FrameType) -> bool:
+    """Return whether the frame belongs to the project, and not to Python or an installed library."""
+    package = compat.get_module_name(frame).partition(".")[0]
+    if package in NOT_THE_PROJECT:
+        return False
+    if not _is_installed(frame.f_code.co_filename):
+        return True
+    context = enclosing_workflow()  # The project may have been installed too.
+    return context is not None and package == workflows.get(context.run.name).origin.partition(".")[0]
+
+
 @lru_cache(maxsize=1024)
-def _is_in_project(module: str | None) -> bool:
-    return str(module).partition(".")[0] not in NOT_THE_PROJECT
+def _is_installed(path: str) -> bool:
+    return path.startswith(PYTHON_FOLDERS) or not LIBRARY_FOLDERS.isdisjoint(PurePath(path).parts)
 
 
 def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
@@ -237,20 +275,16 @@ def warn_about_input() -> None:
     tasks = [each.runs_in for each in (scope.walk_up() if scope else ()) if each.runs_in is not None]
     frames = [*compat.walk_stack(inspect.currentframe())]
     frames += [frame for task in tasks for _, frame in reversed(list_awaits(task))]
-    line = find_project_line(filter(is_own_code, frames))
+    line = find_project_line(frames)
     _warn_about_line(context, "wait_in_body", WAITS_AGAIN, line or UNKNOWN_LINE)
 
 
 def _get_replayed_function() -> WorkflowContext | None:
     """Return the run if the caller is its async function, unless that is a Django task without steps."""
     context = function_here.get()
-    return None if context is None or context.stop.is_ending or context.journal.is_plain_task else context
-
-
-def is_own_code(frame: FrameType) -> bool:
-    """Return whether the frame belongs to the project, and not to Python or an installed library."""
-    is_installed = frame.f_code.co_filename.startswith(LIBRARY_FOLDERS)
-    return _is_in_project(frame.f_globals.get("__name__")) and not is_installed
+    if context is None or context.stop.is_ending:
+        return None
+    return context if context.task is None or context.task.has_begun else None
 
 
 def expect_await(context: WorkflowContext, title: str, coroutine: C) -> C:
@@ -259,7 +293,7 @@ def expect_await(context: WorkflowContext, title: str, coroutine: C) -> C:
     while calls and not _is_unawaited(calls[-1]):
         calls.pop()
     frame = inspect.currentframe()
-    while frame is not None and not _is_in_project(frame.f_globals.get("__name__")):
+    while frame is not None and not is_own_code(frame):
         frame = frame.f_back
     # Every call pays for this, so the line number is only worked out for a warning.
     place = None if frame is None else (frame.f_code, frame.f_lasti)
@@ -293,14 +327,36 @@ def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> 
             _warn_about_line(context, "never_awaited", NEVER_AWAITED, _describe_place(place), title)
 
 
-def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> None:
+def warn_about_arguments(
+    context: WorkflowContext, number: int, title: str, message: str = OTHER_ARGUMENTS
+) -> None:
     """Report that a replayed call's arguments differ from the recorded ones."""
-    line = find_project_line(compat.walk_stack(inspect.currentframe()))
+    line = find_project_line(compat.walk_stack(inspect.currentframe())) or _find_awaited_line()
     call = f"{title} ({line or UNKNOWN_LINE})"
     if context.is_dry_run:
         context.fit.changed_calls.append(call)
+        return
+    is_first = warn_once(context.run, "other_arguments", message, number, call)
+    if not is_first or context.stop.has_returned:
+        return
+    entry = {"event": "other_arguments", "step": int(number)}
+    change = Change(context.fence, "update_activity_once", {"entry": json.dumps(entry)}, Evidence.NONE)
+    if context.is_async and current_task() is not None:  # Don't block the event loop.
+        context.branches.start_background(context.journal.commit_from_loop(change))
     else:
-        warn_once(context.run, "other_arguments", OTHER_ARGUMENTS, number, call)
+        context.journal.commit(change)
+
+
+def warn_about_payload(context: WorkflowContext, number: int) -> None:
+    """Report that a task has repeated a send with another payload."""
+    warn_about_arguments(context, number, "send()", OTHER_PAYLOAD)
+
+
+def _find_awaited_line() -> str:
+    """Return the line at which an async workflow awaits the call that this thread is working on."""
+    scope = scope_here.get()
+    task = None if scope is None else scope.runs_in
+    return "" if scope is None or task is None else _find_awaiting_line(task) or scope.line
 
 
 def has_long_history(context: WorkflowContext) -> bool:
@@ -332,15 +388,20 @@ def _warn_about_line(context: WorkflowContext, event: str, message: str, line: s
         logger.warning(message, run.name, run.id, line, *args, extra=extra)
 
 
-def warn_once(run: Run, event: str, message: str, *args: object) -> None:
-    """Log a warning once per run and process. The message begins with the run's name and id."""
+def warn_once(run: Run, event: str, message: str, *args: object) -> bool:
+    """Log a warning once per run and process, and return whether this was the first time.
+
+    The message begins with the run's name and id.
+    """
     # The creation time tells apart runs that have had the same id. A test's shift() moves it back.
     shifted = json.loads(run.headers).get(SHIFTED_HEADER, 0)
     logged = _logged_events(run.id, run.created_us + round(shifted * 1_000_000))
-    if event not in logged:
-        logged.add(event)
-        extra = {"event": event, "workflow_id": run.id, "workflow": run.name}
-        logger.warning(message, run.name, run.id, *args, extra=extra)
+    if event in logged:
+        return False
+    logged.add(event)
+    extra = {"event": event, "workflow_id": run.id, "workflow": run.name}
+    logger.warning(message, run.name, run.id, *args, extra=extra)
+    return True
 
 
 @lru_cache(maxsize=4096)

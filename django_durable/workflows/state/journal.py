@@ -16,7 +16,7 @@ from typing import Any
 from asgiref.sync import sync_to_async
 from django.db import connections
 
-from django_durable.core.record_names import ASYNCIO_TIMER
+from django_durable.core.record_names import ASYNCIO_TIMER, EARLIER_CALLS
 from django_durable.core.run import Run, Wait, Waiting
 from django_durable.exceptions import Suspended
 from django_durable.registry import workflows
@@ -41,10 +41,14 @@ class Journal:
         self.history = history  # as it was before this call of the function
         self.timer_records: list[StoredCheckpoint] = []  # They aren't calls, and are kept out of `history`.
         self.begun_steps: History = {}  # They have no result yet, but a replay must call them again.
+        self.earlier_calls: StoredCheckpoint | None = None  # See `replay.task_history`. It is kept out too.
         if history and min(history) < 0:
             self.begun_steps = find_begun_steps(history)
             self.timer_records = [row for row in history.values() if row.name == ASYNCIO_TIMER]
-            self.history = {step: row for step, row in history.items() if row.name != ASYNCIO_TIMER}
+            self.earlier_calls = next((row for row in history.values() if row.name == EARLIER_CALLS), None)
+            self.history = {
+                step: row for step, row in history.items() if row.name not in (ASYNCIO_TIMER, EARLIER_CALLS)
+            }
         self.calls = 0  # how many step numbers were taken
         self.enqueues = 0  # how many of them belong to enqueues
         # The latest write of a sync workflow, which keeps running until it needs the commit. Writes are
@@ -57,9 +61,9 @@ class Journal:
         self.may_have_successor = False
 
     @property
-    def is_plain_task(self) -> bool:
-        """Whether this is a Django task that has at most enqueued others, and so is never replayed."""
-        return self.calls == self.enqueues and workflows.get(self.run.name).may_do_without_steps
+    def records_timers(self) -> bool:
+        """Whether asyncio timers are recorded. They aren't in a task that has at most enqueued others."""
+        return self.calls > self.enqueues or not workflows.get(self.run.name).may_do_without_steps
 
     def estimate_time(self) -> float:
         """Return a Unix time that is a little before the database's current time, without a query."""

@@ -95,7 +95,7 @@ def in_batches(
     if bound.step.atomic and rows.using != context.using:
         raise InvalidOption(OTHER_DATABASE.format(bound.step.title, rows.using, context.using))
 
-    context.check_no_transaction("in_batches()")
+    context.begin_step_or_wait("in_batches()")
     cursor_number = context.take_number()
     if cursor_number in context.history or cursor_number in context.journal.begun_steps:
         context.find(cursor_number, CURSOR + bound.step.name)

@@ -334,7 +334,14 @@ def test_repeating_a_receive_after_a_lost_response_returns_the_same_message(db):
     send(run.id, "first", "a")
     send(run.id, "second", "a")
     (claimed,) = claim_ready()
-    call = {"step": 1, "name": "durable.recv", "call_key": None, "output": "", "record_serialization": "json"}
+    call = {
+        "step": 1,
+        "name": "durable.recv",
+        "call_key": None,
+        "output": "",
+        "record_serialization": "json",
+        "fingerprints": None,
+    }
     receive = Change(claimed.fence, "update_message_received", {"topic": "a", **call})
     answers = [submit(Writer("default"), receive).wait() for _ in range(2)]
     assert answers[0] == answers[1] == [('"first"', "json")]

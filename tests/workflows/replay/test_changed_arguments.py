@@ -15,6 +15,7 @@ from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from enum import Enum
 from io import StringIO
+from itertools import count
 from uuid import uuid4
 
 import pytest
@@ -28,6 +29,7 @@ from django_durable import arecv, control, now, recv, retrieve, send, step, work
 from django_durable.models import StepOutput
 from django_durable.testing import drain
 from django_durable.workflows.replay import digests
+from django_durable.workflows.runtime import guards
 from tests.support.declarations import undeclare
 from tests.testapp.models import Customer
 from tests.testapp.workflows import echo
@@ -325,3 +327,33 @@ def test_the_durable_replay_command_reports_changed_arguments_as_warnings(caplog
     assert report["mismatches"] == []
     assert [group["runs"] for group in report["warnings"]] == [2, 2]
     assert "other arguments" not in caplog.text
+
+
+@pytest.mark.parametrize("call", [mail, echo.enqueue], ids=["step", "enqueue"])
+@pytest.mark.parametrize("is_async", [False, True])
+def test_the_activity_of_the_run_says_once_that_a_call_had_other_arguments(admin_client, call, is_async):
+    clock = count()
+
+    def campaign():
+        call(next(clock))
+        call(next(clock))
+        recv()
+        recv()
+
+    async def async_campaign():
+        await (mail.acall if call is mail else echo.aenqueue)(next(clock))
+        await arecv()
+        await arecv()
+
+    run = workflow(name="campaign")(async_campaign if is_async else campaign).enqueue()
+    drain()
+    assert not run.record.activity
+    for _ in range(2):
+        guards._logged_events.cache_clear()  # Each replay is in another process.
+        send(run, None)
+        drain()
+
+    assert run.status == "SUCCESS"
+    assert [(entry["event"], entry["step"]) for entry in run.record.activity] == [("other_arguments", 1)]
+    assert "other arguments" in run_command("durable_runs", "show", run.id)
+    assert "other arguments" in admin_client.get(f"/admin/durable/workflowstatus/{run.id}/change/").text

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import linecache
 import re
+import runpy
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -72,6 +73,22 @@ class TestQueries:
             return user.username, await count_users.acall()
 
         assert not warned("query_in_body", async_body if is_async else body, User.objects.create())
+
+    @pytest.mark.parametrize("is_project_installed", [False, True])
+    def test_a_warning_names_the_line_of_the_project_and_not_that_of_a_library(
+        self, warned, tmp_path, is_project_installed
+    ):
+        def load(folder, name, source, **names):
+            path = tmp_path / folder / f"{name}.py"
+            path.parent.mkdir(exist_ok=True)
+            path.write_text(source)
+            return runpy.run_path(str(path), {"User": User, **names}, run_name=name)
+
+        library = load("site-packages", "library", "def count(): return User.objects.count()")
+        folder = "site-packages" if is_project_installed else "project"
+        project = load(folder, "shop", "def body(): count()", count=library["count"])
+
+        assert warned("query_in_body", project["body"]) == ["def body(): count()"]
 
 
 async def with_to_thread():

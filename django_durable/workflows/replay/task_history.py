@@ -1,0 +1,226 @@
+"""Lets a retry of a plain task depart from the calls that its earlier attempts have recorded.
+
+A task is "plain" until it begins a step or a wait. It may read, message and control other runs as a view
+does, so its retry may well make other calls. They are still numbered and recorded, because a step or a wait
+may follow, after which the task is replayed like a workflow.
+
+A retry follows the history for as long as its calls are the same. At the first difference, the remaining
+records are "set aside": they are deleted, and their results are kept in a single record. There, later calls
+find them by what they do instead of by their position, so that no effect is lost or repeated.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+from typing import Any, NamedTuple
+
+from django_durable.core.header_keys import FORMAT_HEADER
+from django_durable.core.record_names import (
+    CLOSE_STREAM,
+    EARLIER_CALLS,
+    ENQUEUES,
+    GIVEN_UP,
+    PATCH,
+    SET_EVENT,
+    VALUES,
+    WRITE_STREAM,
+)
+from django_durable.database.statements import plain_array
+from django_durable.exceptions import Fail
+from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+from django_durable.runs.fingerprints import LENGTH, Fingerprints, hash_text, number_repeats
+from django_durable.runs.writes import Change, Evidence
+from django_durable.workflows.replay.numbering import Numbering, get_branch_name
+from django_durable.workflows.replay.task_enqueues import TaskEnqueues
+from django_durable.workflows.replay.timers import FIRST_TIMER
+from django_durable.workflows.state.journal import Journal
+
+EARLIER_CALLS_STEP = FIRST_TIMER + 1  # far from all other records. Deleting any later calls deletes it too.
+EARLIER_CALLS_FORMAT = 8  # Older workers would repeat the calls that are set aside.
+# These calls are recognized by their order among the calls of the same name.
+COUNTED = (*VALUES, WRITE_STREAM, CLOSE_STREAM)
+AFTER_UNRECORDED = (
+    "The task called {write} inside atomic(), where it isn't recorded, and then reached {call}. A replay "
+    "would repeat {write}. Move the atomic() block into a step with atomic=True, or move {write} out of it."
+)
+
+
+class Access(NamedTuple):
+    """Identifies a task's call that reads, messages or controls other runs, in its `fingerprints`."""
+
+    calls: list[str]  # a hash of each effect, such as a message to one run, with a suffix for repeats
+    digest: str | None = None  # of a message's payload
+    is_fixed: bool = False  # whether a step or a wait has begun after the call
+
+    @classmethod
+    def of(cls, row: StoredCheckpoint) -> Access | None:
+        data = json.loads(row.fingerprints or "{}")
+        return cls(**data) if "calls" in data else None
+
+    def dumps(self) -> str:
+        return json.dumps({"calls": self.calls, "digest": self.digest})
+
+
+class EarlierCall(NamedTuple):
+    """A successful call of an earlier attempt, whose record has been set aside."""
+
+    calls: list[str]
+    digest: str | None
+    output: str | None
+    serialization: str
+
+
+class TaskHistory:
+    """Matches the calls that one execution of a Django task makes to those of its earlier attempts."""
+
+    def __init__(self, journal: Journal, numbering: Numbering) -> None:
+        self._journal = journal
+        self._numbering = numbering
+        rows = [(row, Access.of(row)) for row in journal.history.values()]
+        # Whether an earlier execution has begun a step or a wait, and whether this one has.
+        self.had_begun = any(access.is_fixed if access else not _is_neutral(row) for row, access in rows)
+        self.has_begun = False
+        self.unrecorded_write: str | None = None  # a send or a command that was made inside atomic()
+        self._is_fixed = self.had_begun or any(_is_unidentified(row) for row, _ in rows)
+        self._has_access = journal.earlier_calls is not None or any(access for _, access in rows)
+        self._has_departed = False
+        self._number_to_fix: int | None = None
+        self._seen: Counter[str] = Counter()
+
+    @property
+    def is_open(self) -> bool:
+        """Whether this execution may depart from the history. Otherwise, calls are matched by position."""
+        return self._has_access and not self._is_fixed
+
+    @cached_property
+    def enqueues(self) -> TaskEnqueues:
+        journal = self._journal
+        return TaskEnqueues(journal.run, journal.history, journal.host.writer.using, self._get_earlier_runs)
+
+    def identify(self, name: str, effects: Iterable[object]) -> list[str]:
+        """Note a call that reads, messages or controls other runs, and return an id for each effect."""
+        # An async task can depart only before it begins, because its calls begin on the event loop.
+        self._has_access |= not (self._journal.is_async and self._journal.history)
+        hashes = [hash_text(repr((name, effect)), None)[:LENGTH] for effect in effects]
+        return number_repeats(hashes, self._seen)
+
+    def note_access(self, number: int) -> None:
+        """Note the step number of a call that `identify()` has been told of."""
+        if not (self._is_fixed or self.has_begun or self._number_to_fix):
+            self._number_to_fix = number
+
+    def count(self, name: str, number: StepNumber) -> str | None:
+        """Note any other call, and return the id under which it is set aside. Return None if it has none."""
+        return _count(name, number.key, self._seen)
+
+    def find_earlier(self, call: str) -> EarlierCall | None:
+        return self._earlier_calls.get(call)
+
+    def begin_step_or_wait(self, call: str) -> None:
+        """Note that the task is no longer plain. Fail it if a replay would repeat what it has done."""
+        self.has_begun = True
+        if self.unrecorded_write is not None:  # A retry would repeat it too.
+            raise self._journal.stop.set(
+                Fail(AFTER_UNRECORDED.format(write=self.unrecorded_write, call=call))
+            )
+
+    def take_fixing_writes(self) -> Iterator[Change]:
+        """Yield the write that records that a step or a wait has begun, if one is still needed.
+
+        They may leave no record of their own, as when a step is cut off or a retry deletes its error.
+        """
+        number = self._number_to_fix
+        self._number_to_fix = None
+        if number is not None:
+            yield self.build_mark(number, is_fixed=True)
+
+    def build_mark(self, number: int, **marks: object) -> Change:
+        """Build a write that adds `marks` to the `fingerprints` of a checkpoint."""
+        params = {"step": number, "marks": json.dumps(marks)}
+        return Change(self._journal.run.fence, "update_step_marks", params, Evidence.NONE)
+
+    def make_room(self, number: int, name: str) -> None:
+        """Set the remaining records aside, unless the one at this number belongs to a call of this name."""
+        if not self.is_open or self._has_departed or self._journal.is_async:
+            return
+        recorded = self._journal.history.get(number)
+        if recorded is None or recorded.name != name:
+            self.depart(number)
+
+    def depart(self, number: int = 1) -> None:
+        """Set aside the record at this step number, and all others that this execution hasn't reached."""
+        journal = self._journal
+        history = journal.history
+        numbering = self._numbering
+        if numbering.has_branches:  # The calls of keyed() blocks may come in any order.
+            steps = {step for step in history if step == number or not numbering.has_taken(step)}
+        else:
+            steps = {step for step in history if step >= number}
+        self._has_departed = True
+        if not steps or journal.host.is_dry_run:
+            return
+        self._set_aside(steps)
+        calls = list({id(call): call for call in self._earlier_calls.values()}.values())
+        runs = self._get_earlier_runs()
+        has_results = bool(calls or runs)
+        params = {
+            # The asyncio timers start over, as they do in any other retry of a plain task.
+            "steps": plain_array([*steps, *(row.step for row in journal.timer_records)]),
+            "step": EARLIER_CALLS_STEP,
+            "name": EARLIER_CALLS,
+            "output": json.dumps({"calls": calls, "runs": runs}) if has_results else None,
+            "headers": json.dumps({FORMAT_HEADER: EARLIER_CALLS_FORMAT} if has_results else {}),
+        }
+        journal.commit(Change(journal.run.fence, "delete_earlier_calls", params, Evidence.DELETION))
+        for step in steps:
+            del history[step]
+        numbering.highest_recorded = max(history, default=0)
+
+    def _set_aside(self, steps: set[int]) -> None:
+        """Add the results of the records at these step numbers to those of earlier attempts."""
+        seen: Counter[str] = Counter()
+        for step, row in sorted(self._journal.history.items()):
+            counted = _count(row.name, row.key, seen)
+            if step not in steps:
+                continue
+            if row.name in ENQUEUES:
+                self._get_earlier_runs().update(self.enqueues.runs_at(step))
+            access = Access([counted]) if counted else Access.of(row)
+            if access is not None and row.error is None:
+                whole = row if row.later is None else row.later()
+                call = EarlierCall(access.calls, access.digest, whole.output, whole.serialization)
+                self._earlier_calls.update(dict.fromkeys(access.calls, call))
+
+    @cached_property
+    def _stored(self) -> dict[str, Any]:
+        row = self._journal.earlier_calls
+        if row is None:
+            return {"calls": [], "runs": {}}
+        whole = row if row.later is None else row.later()
+        return dict(json.loads(whole.output or "{}"))
+
+    @cached_property
+    def _earlier_calls(self) -> dict[str, EarlierCall]:
+        calls = map(EarlierCall._make, self._stored["calls"])
+        return {key: call for call in calls for key in call.calls}
+
+    def _get_earlier_runs(self) -> dict[str, str]:
+        runs: dict[str, str] = self._stored["runs"]
+        return runs
+
+
+def _count(name: str, key: str | None, seen: Counter[str]) -> str | None:
+    return number_repeats([f"{get_branch_name(key)}:{name}"], seen)[0] if name in COUNTED else None
+
+
+def _is_neutral(row: StoredCheckpoint) -> bool:
+    """Return whether a plain task can have this record, although it isn't that of an `Access`."""
+    return row.name in (*COUNTED, *ENQUEUES, SET_EVENT, GIVEN_UP) or row.name.startswith(PATCH)
+
+
+def _is_unidentified(row: StoredCheckpoint) -> bool:
+    """Return whether this is an enqueue that only its position can identify."""
+    return row.name in ENQUEUES and Fingerprints.loads(row.fingerprints).keys is None
