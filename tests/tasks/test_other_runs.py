@@ -31,7 +31,7 @@ from django_durable import (
     workflow,
     write_stream,
 )
-from django_durable.exceptions import InsideWorkflow, Snooze, WorkflowNotFound
+from django_durable.exceptions import InsideWorkflow, ResultTimeout, Snooze, WorkflowNotFound
 from django_durable.health.invariants import violations
 from django_durable.models import Message, StepOutput
 from django_durable.testing import assert_survives, crash_at, drain, shift
@@ -263,6 +263,9 @@ class TestReadsAndCommands:
         def body(attempt):
             Ledger.objects.create(step=retrieve("a").status, amount=Ledger.objects.count())
             fail_before(2, attempt)
+            with suppress(ResultTimeout):  # The task of a failure handler reads the error in this way.
+                retrieve("a").result(timeout=0)
+            Ledger.objects.create()
 
         finish(enqueue_task(body))
         assert list_warnings(caplog) == []

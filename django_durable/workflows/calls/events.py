@@ -106,7 +106,7 @@ def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> D
     context = current_workflow()
     if context is None:
         return _get_outside(run, key, seconds or 0)
-    context.begin_step_or_wait("get_event()")
+    context.begin_step_or_wait("get_event()", is_instant=seconds == 0)
     number = context.take_number()
     timer_number = context.take_number()
     context.numbering.noted_wait = Awaited(events=((run.id, key),), runs=(run.id,) if seconds is None else ())

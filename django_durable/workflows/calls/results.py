@@ -227,7 +227,7 @@ def find_runs_behind(
 def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
     context = required("result()")
     seconds = check_timeout("result()", timeout)
-    context.begin_step_or_wait("result()")
+    context.begin_step_or_wait("result()", is_instant=seconds == 0)
     context.awaited.begin_wait(context.journal.calls)
     waits = workflow_id not in context.awaited.ended  # Otherwise the call's only effect is its checkpoint.
     number = context.take_number(waits=waits)

@@ -83,6 +83,7 @@ class TaskHistory:
         # Whether an earlier execution has begun a step or a wait, and whether this one has.
         self.had_begun = any(access.is_fixed if access else not _is_neutral(row) for row, access in rows)
         self.has_begun = False
+        self.may_be_suspended = False  # whether this execution has begun one that can cause a replay
         self.unrecorded_write: str | None = None  # a send or a command that was made inside atomic()
         self._is_fixed = self.had_begun or any(_is_unidentified(row) for row, _ in rows)
         self._has_access = journal.earlier_calls is not None or any(access for _, access in rows)
@@ -119,9 +120,10 @@ class TaskHistory:
     def find_earlier(self, call: str) -> EarlierCall | None:
         return self._earlier_calls.get(call)
 
-    def begin_step_or_wait(self, call: str) -> None:
+    def begin_step_or_wait(self, call: str, *, is_instant: bool) -> None:
         """Note that the task is no longer plain. Fail it if a replay would repeat what it has done."""
         self.has_begun = True
+        self.may_be_suspended |= not is_instant
         if self.unrecorded_write is not None:  # A retry would repeat it too.
             raise self._journal.stop.set(
                 Fail(AFTER_UNRECORDED.format(write=self.unrecorded_write, call=call))

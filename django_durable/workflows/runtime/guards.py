@@ -169,13 +169,13 @@ def _check_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool,
     # A task's queries are unsafe only once it is replayed, which takes a step or a wait.
     task = context.task
     if query["write"]:
-        if task is None or task.has_begun:
+        if task is None or task.may_be_suspended:
             _report_query(partial(_warn_about_line, context, "write_in_body", WRITES_AGAIN))
     elif task is None or task.had_begun:
         _report_query(partial(_warn_about_line, context, "query_in_body", READS_AGAIN))
     else:
         result = execute(sql, params, many, details)
-        if task.has_begun or _has_several_rows(details["cursor"]):
+        if task.may_be_suspended or _has_several_rows(details["cursor"]):
             _report_query(context.loops.queries.add)
         return result
     return execute(sql, params, many, details)
@@ -284,7 +284,7 @@ def _get_replayed_function() -> WorkflowContext | None:
     context = function_here.get()
     if context is None or context.stop.is_ending:
         return None
-    return context if context.task is None or context.task.has_begun else None
+    return context if context.task is None or context.task.may_be_suspended else None
 
 
 def expect_await(context: WorkflowContext, title: str, coroutine: C) -> C:
