@@ -16,8 +16,9 @@ from django_durable import __version__ as TODAY
 from django_durable import control, get_event, read_stream, retrieve, send
 from django_durable.claims.claimer import Claimer
 from django_durable.core import formats
-from django_durable.models import Executor, Limit, WorkflowStatus
-from django_durable.testing import drain, shift
+from django_durable.models import Executor, Limit, Message, WorkflowStatus
+from django_durable.testing import crash_at, drain, shift
+from django_durable.testing.draining import EndlessDrain
 from tests.factories import ExecutorFactory
 from tests.lifecycle.workers import database_url, until
 from tests.meta.tree import ROOT
@@ -32,6 +33,7 @@ from tests.releases.mixed.workflows import (
     branches,
     buy,
     once,
+    pay,
     rounds,
     timed,
     waits,
@@ -155,6 +157,42 @@ def test_a_worker_of_release_0_6_skips_a_run_that_has_recorded_a_timer(worker):
     shift(600)
     drain()
     assert run.result() == TODAY
+
+
+def test_a_step_keeps_its_key_and_its_attempts_while_both_releases_take_turns(worker):
+    run = pay.enqueue()
+    with crash_at("pay_provider", when="after"), pytest.raises(EndlessDrain):
+        drain(most=0)
+    with worker("0.7.0"):
+        until(lambda: run.status == "WAITING")
+    assert "retrying" in [reason.cause for reason in control.why_waiting(run)]
+    shift(3600)
+    drain()
+    shift(3600)
+    with worker("0.7.0"):
+        until(lambda: run.status == "ERROR")
+    keys = list(Ledger.objects.values_list("step", flat=True))
+    assert keys == [keys[0]] * 4
+
+
+def test_a_worker_of_release_0_7_retries_a_task_that_has_sent_unless_a_retry_sent_something_else(
+    worker, settings
+):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.releases.mixed.tasks import relay
+
+    for name in "abc":
+        waits.using(id=name).enqueue()
+    other, same = (retrieve(relay.enqueue(each).id) for each in (["b", "c", "bc"], ["a", "a", "a"]))
+    for _ in range(2):
+        drain()
+        shift(3600)
+    with worker("0.7.0"):
+        assert same.result(timeout=30) == "0.7.0"
+    shift(3600)
+    drain()
+    assert other.result_now == TODAY
+    assert sorted(Message.objects.values_list("workflow_id", flat=True)) == ["a", "b", "c"]
 
 
 def test_a_worker_of_release_0_4_skips_a_task_that_needs_a_reused_process(worker, settings):

@@ -133,3 +133,14 @@ def buy():
     reserve()
     recv()
     raise LookupError("out of stock")
+
+
+@step(max_attempts=3, interval=600)
+def pay_provider(idempotency_key):
+    write(idempotency_key)
+    raise TimeoutError
+
+
+@workflow(name="mixed.pay")
+def pay():
+    pay_provider()
