@@ -44,8 +44,9 @@ from django_durable.workflows.calls.handle import (
     to_list,
 )
 from django_durable.workflows.replay.records import at_once
-from django_durable.workflows.runtime.context import check_may_read, check_outside_workflow
+from django_durable.workflows.runtime.context import check_outside_workflow
 from django_durable.workflows.runtime.driver import perform, twin
+from django_durable.workflows.runtime.guards import check_may_read
 
 T = TypeVar("T")
 Runs = AnyRun | Iterable[AnyRun]

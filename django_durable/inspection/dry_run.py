@@ -34,6 +34,7 @@ from django_durable.payloads.model_references import Selection, is_in_run
 from django_durable.payloads.redaction import redacted_failure, redacts
 from django_durable.payloads.row_keys import check_stored_key
 from django_durable.registry import workflows
+from django_durable.runs.begun_steps import RETRIED_RUN_MARK
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.enqueue import DROPPED_ARGUMENTS
 from django_durable.runs.headers import read_row_keys, restored
@@ -278,7 +279,8 @@ def replay_all(runs: QuerySet[WorkflowStatus]) -> Iterator[tuple[WorkflowStatus,
     is_known = cache(workflows.knows)  # Looking for an unknown name is slow.
     has_begun = Q(name=RETRIES, fingerprints__isnull=False)
     calls = StepOutput.objects.filter(Q(step__gt=0) | has_begun, workflow_id=OuterRef("pk"))
-    runs = runs.annotate(has_calls=Exists(calls), has_steps=Exists(calls.exclude(name__in=ENQUEUES)))
+    steps = calls.exclude(name__in=ENQUEUES).exclude(name=RETRIES, output__contains=RETRIED_RUN_MARK)
+    runs = runs.annotate(has_calls=Exists(calls), has_steps=Exists(steps))
     last = ""
     while page := list(runs.filter(pk__gt=last).order_by("pk")[:PAGE_SIZE]):
         for row in page:

@@ -49,7 +49,8 @@ from django_durable.inspection.payloads import Payload
 from django_durable.models import Executor, Message
 from django_durable.models.history import Event, StepOutput
 from django_durable.payloads.serializer import convert_to_json
-from django_durable.runs.checkpoints import FIRST_ATTEMPT_MARK, Cursor
+from django_durable.runs.begun_steps import FIRST_ATTEMPT_MARK
+from django_durable.runs.checkpoints import Cursor
 from django_durable.runs.reasons.waiting import has_missed_heartbeats
 from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.replay import legacy, numbering

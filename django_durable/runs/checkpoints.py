@@ -4,19 +4,15 @@ from __future__ import annotations
 
 import json
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django_durable.core.record_names import RETRIES
 from django_durable.core.run import Fence, Run
 from django_durable.database.statements import plain_array, text_array
 
 BEFORE_CALLBACKS = "before_callbacks"
-# The output of a RETRIES record until an attempt fails. Older workers resume the step from it too.
-FIRST_ATTEMPT_MARK = '"is_first_attempt": true'
-FIRST_ATTEMPT = f'{{{FIRST_ATTEMPT_MARK}, "until": 0, "errors": []}}'
 
 
 class StepNumber(int):
@@ -55,27 +51,6 @@ def remove_callbacks_mark(fingerprints: str | None) -> str | None:
     marks = json.loads(fingerprints or "{}")
     marks.pop(BEFORE_CALLBACKS, None)
     return json.dumps(marks) if marks else None
-
-
-def build_key_mark(step_name: str) -> str:
-    """Return the `fingerprints` of a RETRIES record whose step has begun with a generated idempotency key."""
-    return json.dumps({"key_of": step_name})
-
-
-def find_begun_steps(history: Mapping[int, StoredCheckpoint]) -> dict[int, StoredCheckpoint]:
-    """Return the steps that have begun with a generated idempotency key but have not ended, by number.
-
-    Each is given as its RETRIES record, with the number and the name of the step.
-    """
-    begun = {}
-    for number, row in history.items():
-        if row.name != RETRIES or row.fingerprints is None or -number in history:
-            continue
-        # In an async workflow, version 0.7.0 may have repeated the step under another number.
-        if row.key is None and any(other.key == f":{-number}" for other in history.values()):
-            continue
-        begun[-number] = row._replace(step=-number, name=json.loads(row.fingerprints)["key_of"])
-    return begun
 
 
 class Checkpoint(NamedTuple):
@@ -184,17 +159,20 @@ class FailureOrigin(NamedTuple):
 
     steps: tuple[int, ...]  # the numbers of the failed steps
     then: int  # Every step from this number on is repeated too.
+    # The failed steps that were called before any failure was seen. The retry is certain to call them again.
+    certain: tuple[int, ...] = ()
 
     @classmethod
     def read(cls, data: Any) -> FailureOrigin | None:
         """Parse a dict that `written()` has returned. Return None if the data is invalid."""
         try:
-            return cls(tuple(int(step) for step in data["steps"]), int(data["then"]))
+            steps = tuple(map(int, data["steps"]))
+            return cls(steps, int(data["then"]), tuple(map(int, data.get("certain", ()))))
         except (KeyError, TypeError, ValueError):
             return None
 
     def written(self) -> dict[str, Any]:
-        return {"steps": list(self.steps), "then": self.then}
+        return {"steps": list(self.steps), "then": self.then, "certain": list(self.certain)}
 
 
 class SeenFailure(NamedTuple):
@@ -232,6 +210,13 @@ class SeenFailures:
             return None
         steps = sorted({step for failure in causes for step in failure.steps})
         return FailureOrigin(tuple(steps), min(failure.then for failure in causes))
+
+    def find_first_reach(self, origin: FailureOrigin) -> int:
+        """Return how many calls had started when the first failure of this origin was raised."""
+        steps = set(origin.steps)
+        return min(
+            failure.reach for failure in self._by_error_id.values() if not steps.isdisjoint(failure.steps)
+        )
 
     def _find_causes(self, error: BaseException) -> list[SeenFailure]:
         """Return the step failures that led to `error`, by searching its chain of exceptions."""

@@ -45,7 +45,8 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.errors import describe, read_metadata, root_cause
 from django_durable.runs import refusals
-from django_durable.runs.checkpoints import FIRST_ATTEMPT, FailureOrigin
+from django_durable.runs.begun_steps import AFTER_RETRY
+from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.conversion import convert_runs
 from django_durable.runs.enqueue import with_call_hash
 from django_durable.runs.ids import uuid7
@@ -364,7 +365,9 @@ def reset_failed_steps(
         rows = [
             row
             for part in _split(origins)
-            for row in statements.fetch("delete_history", _build_params(part), using)
+            for row in statements.fetch(
+                "delete_history", {**_build_params(part), "is_rewind": is_rewind}, using
+            )
         ]
         for workflow_id, names in rows:
             # Warn that successful steps will be repeated, unless a rewind has asked for that.
@@ -386,12 +389,15 @@ def _split(origins: Origins) -> Iterator[Origins]:
 
 def _build_params(origins: Origins) -> dict[str, object]:
     failed = [(run, step) for run, origin in origins.items() if origin for step in origin.steps]
+    certain = [(run, step) for run, origin in origins.items() if origin for step in origin.certain]
     return {
         "ids": list(origins),
         "steps": [None if origin is None else origin.then for origin in origins.values()],
         "failed_ids": [run for run, _ in failed],
         "failed_steps": [step for _, step in failed],
-        "first_attempt": FIRST_ATTEMPT,
+        "certain_ids": [run for run, _ in certain],
+        "certain_steps": [step for _, step in certain],
+        "after_retry": AFTER_RETRY,
     }
 
 

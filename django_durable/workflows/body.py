@@ -161,7 +161,7 @@ class Body:
             context.journal.await_writes()
         ending = context.stop.reason or _unwrap_control_flow(error)
         if ending is not error:
-            raise ending from None
+            raise ending from ending.__cause__
 
     async def _load_tenant(self) -> Any:
         schema = read_tenant_schema(self.context.run.headers)

@@ -146,6 +146,8 @@ def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_i
     is_recorded = origin is not None and error is not context.stop.reason
     if must_wait_for_deploy(error, run, context.using, may_fail=is_new_json or is_recorded):
         raise error
+    if isinstance(error, exceptions.UnexpectedStep) and error is context.stop.reason:
+        origin = FailureOrigin((), LAST)  # No step has caused this, so a retry must keep them all.
     return Failed(_encode(error, origin), error)
 
 
@@ -197,6 +199,7 @@ def _handle_error(error: BaseException, body: Body) -> Outcome:
         isinstance(error, exceptions.Snooze)
         and context.journal.calls
         and context.numbering.last in context.history
+        and not (context.task is not None and context.task.is_plain)
     ):
         warn_once(context.run, "snoozed_after_replay", SNOOZED_AFTER_REPLAY)
     if isinstance(outcome, Deferred) and outcome.failures and origin is not None:
@@ -214,16 +217,27 @@ def _find_failure_origin(context: WorkflowContext, error: BaseException) -> Fail
     if origin is None:
         return None
     numbering = context.numbering
-    given_up = [number for number, reach in context.branches.given_up.items() if reach >= origin.then - 1]
+    given_up = {
+        number: reach for number, reach in context.branches.given_up.items() if reach >= origin.then - 1
+    }
     failed = numbering.numbers(origin.steps) if numbering.has_branches else origin.steps
     dropped = {context.awaited.get_step_to_retry(step, context.history) for step in (*failed, *given_up)}
-    task = context.task
-    if task is not None and task.is_open and not task.has_begun:
+    first_reach = min([context.failures.find_first_reach(origin), *given_up.values()])
+    certain = _filter_calls(context, (*failed, *given_up), first_reach)
+    if context.task is not None and context.task.is_plain:
         return FailureOrigin(tuple(sorted(dropped)), LAST)  # Its retry must not repeat the other calls.
     if not numbering.has_branches:
-        return origin._replace(steps=tuple(sorted(dropped)))
+        return FailureOrigin(tuple(sorted(dropped)), origin.then, certain)
     dropped.update(numbering.taken_from(origin.then))
-    return FailureOrigin(tuple(sorted(dropped)), LAST)
+    return FailureOrigin(tuple(sorted(dropped)), LAST, certain)
+
+
+def _filter_calls(context: WorkflowContext, numbers: tuple[int, ...], calls: int) -> tuple[int, ...]:
+    """Return those of the step numbers that belong to the first `calls` calls of this execution."""
+    ordinals = context.numbering.ordinals(numbers)
+    return tuple(
+        sorted({int(number) for number, ordinal in zip(numbers, ordinals, strict=True) if ordinal <= calls})
+    )
 
 
 def _add_timers_to_retry(
@@ -234,11 +248,14 @@ def _add_timers_to_retry(
         return origin
     calls = context.journal.calls
     cause = context.failures.find_origin(error, calls)
-    timers = context.deliveries.timers.list_ended_since(calls if cause is None else cause.then - 1)
+    timers = context.deliveries.timers.find_ended_since(calls if cause is None else cause.then - 1)
     if not timers:
         return origin
     origin = origin or FailureOrigin((), LAST)
-    return origin._replace(steps=(*map(int, origin.steps), *timers))
+    certain = _filter_calls(
+        context, origin.certain, min(timers.values())
+    )  # A timer may have led to the others.
+    return origin._replace(steps=(*map(int, origin.steps), *timers), certain=certain)
 
 
 def _classify(error: BaseException, body: Body, origin: FailureOrigin | None) -> Outcome:

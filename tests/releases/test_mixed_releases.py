@@ -161,7 +161,7 @@ def test_a_worker_of_release_0_6_skips_a_run_that_has_recorded_a_timer(worker):
 
 def test_a_step_keeps_its_key_and_its_attempts_while_both_releases_take_turns(worker):
     run = pay.enqueue()
-    with crash_at("pay_provider", when="after"), pytest.raises(EndlessDrain):
+    with crash_at("pay_provider"), pytest.raises(EndlessDrain):
         drain(most=0)
     with worker("0.7.0"):
         until(lambda: run.status == "WAITING")
@@ -172,7 +172,7 @@ def test_a_step_keeps_its_key_and_its_attempts_while_both_releases_take_turns(wo
     with worker("0.7.0"):
         until(lambda: run.status == "ERROR")
     keys = list(Ledger.objects.values_list("step", flat=True))
-    assert keys == [keys[0]] * 4
+    assert keys == [keys[0]] * 3
 
 
 def test_a_worker_of_release_0_7_retries_a_task_that_has_sent_unless_a_retry_sent_something_else(

@@ -365,7 +365,16 @@ CONTROL = {
         sorts=True,
     ),
     "delete_history": Wanted(
-        {"ids": IDS, "steps": [2] * len(IDS), "failed_ids": [], "failed_steps": [], "first_attempt": "{}"},
+        {
+            "ids": IDS,
+            "steps": [2] * len(IDS),
+            "failed_ids": [],
+            "failed_steps": [],
+            "certain_ids": IDS[:1],
+            "certain_steps": [2],
+            "after_retry": "{}",
+            "is_rewind": False,
+        },
         600,
         sorts=True,
     ),

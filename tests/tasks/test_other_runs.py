@@ -13,6 +13,7 @@ from django.db import transaction
 from django_durable import (
     Status,
     anow,
+    apatch,
     asend,
     control,
     get_event,
@@ -31,10 +32,17 @@ from django_durable import (
     workflow,
     write_stream,
 )
-from django_durable.exceptions import InsideWorkflow, ResultTimeout, Snooze, WorkflowNotFound
+from django_durable.exceptions import (
+    Fail,
+    InsideWorkflow,
+    ResultTimeout,
+    Snooze,
+    UnexpectedStep,
+    WorkflowNotFound,
+)
 from django_durable.health.invariants import violations
 from django_durable.models import Message, StepOutput
-from django_durable.testing import assert_survives, crash_at, drain, shift
+from django_durable.testing import assert_survives, crash_at, drain, fail_step, shift
 from tests.tasks.delivery import deliver, done
 from tests.testapp.models import Ledger
 
@@ -199,6 +207,34 @@ class TestSends:
         finish(run)
         assert list_recipients() == "a"
 
+    def test_the_failure_of_a_step_forgets_no_message_of_an_earlier_attempt(self, enqueue_task):
+        def body(attempt):
+            if attempt > 1:
+                note("refund")
+            send("a", 1, "paid")
+            deliver.enqueue("child")
+            fail_before(2, attempt)
+
+        with fail_step(note, ConnectionError):
+            finish(enqueue_task(body))
+        assert (list_recipients(), sorted(done)) == ("a", ["child", "refund"])
+
+    def test_a_fork_with_the_whole_history_does_not_send_again(self, enqueue_task):
+        outages = [False, True, False]
+
+        async def body(attempt):
+            if outages.pop():
+                raise Fail
+            await asend("a", 1, "paid")
+            if outages:
+                raise ConnectionError
+
+        run = enqueue_task(body)
+        drain()
+        retry()
+        finish(run.fork(from_step=None))
+        assert list_recipients() == "a"
+
     def test_a_rewind_sends_the_messages_of_all_attempts_again(self, enqueue_task):
         names = iter(["a", "b", "ab"])
 
@@ -217,7 +253,7 @@ class TestSends:
 
 class TestReadsAndCommands:
     @pytest.mark.parametrize("is_async", [False, True])
-    def test_a_retry_reads_the_current_status(self, enqueue_task, is_async):
+    def test_a_retry_reads_the_current_status(self, enqueue_task, caplog, is_async):
         def check(status):
             if status != Status.SUCCEEDED:
                 raise Snooze(600)
@@ -232,6 +268,7 @@ class TestReadsAndCommands:
         end_order("a")
         finish(run)
         assert "min_format" not in run.record.headers  # Workers of the previous release can take it.
+        assert list_warnings(caplog) == []
 
     def test_a_retry_finds_a_run_that_was_missing_and_misses_one_that_is_gone(self, enqueue_task):
         def body(attempt):
@@ -258,6 +295,35 @@ class TestReadsAndCommands:
 
         finish(enqueue_task(body))
         assert [retrieve(name).status for name in "abc"] == ["CANCELLED", "CANCELLED", "WAITING"]
+
+    def test_a_run_that_a_command_has_skipped_is_not_done(self, enqueue_task):
+        def body(attempt):
+            changed = control.cancel([["a", "d"], ["a", "d", "b"], ["b"]][attempt - 1])
+            done.append(changed)
+            fail_before(3, attempt)
+
+        run = enqueue_task(body)
+        drain()
+        order.using(id="d").enqueue()
+        finish(run)
+        assert done == [["a"], ["a", "d", "b"], ["b"]]
+
+    def test_a_run_is_forked_once_although_it_is_among_other_runs(self, enqueue_task):
+        def body(attempt):
+            done.append(control.fork([["a", "b"], ["b", "c"]][attempt - 1]))
+            fail_before(2, attempt)
+
+        finish(enqueue_task(body))
+        assert done[1][0] == done[0][1]
+        assert sorted(run.forked_from for run in control.list_workflows(is_fork=True)) == ["a", "b", "c"]
+
+    def test_a_value_can_be_set_back_to_that_of_an_earlier_attempt(self, enqueue_task):
+        def body(attempt):
+            control.set_priority("a", [5, 9, 5][attempt - 1])
+            fail_before(3, attempt)
+
+        finish(enqueue_task(body))
+        assert retrieve("a").record.priority == 5
 
     def test_a_task_that_reads_a_run_and_then_writes_is_not_told_to_use_a_step(self, enqueue_task, caplog):
         def body(attempt):
@@ -306,6 +372,26 @@ class TestOtherCalls:
 
         finish(enqueue_task(body))
         assert done == [True, True]
+
+    def test_a_patch_stays_off_for_a_task_that_has_sent_the_old_message(self, enqueue_task):
+        async def body(attempt):
+            is_new = attempt > 1 and await apatch("new")
+            await asend("b" if is_new else "a", 1, "paid")
+            fail_before(3, attempt)
+
+        finish(enqueue_task(body))
+        assert list_recipients() == "a"
+
+    def test_a_stream_keeps_its_value_if_the_call_that_takes_its_number_fails(self, enqueue_task):
+        def body(attempt):
+            for name in ["a", "bd", "b"][attempt - 1]:
+                send(name, 1, "paid")
+            write_stream("log", "relayed")
+            fail_before(2, attempt)
+
+        run = enqueue_task(body)
+        finish(run)
+        assert list(read_stream(run, "log")) == ["relayed"]
 
     def test_a_value_is_written_to_a_stream_once(self, enqueue_task):
         run = self.watch(enqueue_task, lambda: write_stream("log", "checked"))
@@ -425,6 +511,39 @@ class TestStepsAndWaits:
 
         finish(enqueue_task(body))
         assert (done, list_recipients()) == ([Status.WAITING], "a")
+
+
+class TestChangedCode:
+    def test_a_retry_may_skip_a_step_that_has_a_key_but_a_patch_does_not_move_it(self, enqueue_task):
+        @step
+        def charge(name, idempotency_key):
+            done.append((name, idempotency_key))
+            if len(done) <= 2:
+                raise TimeoutError
+
+        def skips(attempt):
+            if attempt == 1:
+                charge("skipped")
+            return now().year
+
+        def patched(attempt):
+            if attempt > 1 and patch("new"):
+                note("check")
+            charge("patched")
+
+        runs = [enqueue_task(skips), enqueue_task(patched)]
+        for run in runs:
+            finish(run)
+        assert done[1:] == [done[1]] * 2
+
+    def test_a_woken_task_stops_if_its_enqueues_were_swapped(self, enqueue_task):
+        functions = [deliver, order]
+        run = enqueue_task(lambda attempt: [[each.enqueue().id for each in functions], sleep(60)])
+        drain()
+        functions.reverse()
+        retry()
+        with pytest.raises(UnexpectedStep):
+            run.result(timeout=0)
 
 
 def relay(attempt):

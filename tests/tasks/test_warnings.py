@@ -8,7 +8,7 @@ from uuid import uuid4
 
 import pytest
 
-from django_durable import step
+from django_durable import control, step
 from django_durable.testing import drain
 from tests.testapp.models import Ledger
 
@@ -58,6 +58,11 @@ def until_none_is_left(attempt):
         book(row.pk)
 
 
+def over_runs(attempt):
+    for run in control.list_workflows() * 2:
+        book(run.priority)
+
+
 async def asynchronously(attempt):
     async for row in Ledger.objects.filter(amount=1):
         await book.acall(row.pk)
@@ -70,6 +75,7 @@ async def asynchronously(attempt):
         (over_an_iterator, "for row in"),
         (over_a_list, "ids ="),
         (until_none_is_left, "while row"),
+        (over_runs, "for run in"),
         (asynchronously, "async for row in"),
     ],
 )

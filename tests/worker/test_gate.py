@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from asgiref.sync import async_to_sync, sync_to_async
+from django.db import transaction
 
 from django_durable import Status, asleep, cancelled, control, sleep, step, workflow
 from django_durable.models import Queue, Undo, WorkflowStatus
@@ -311,11 +312,12 @@ def test_a_run_of_short_steps_finishes_in_the_stopping_worker(steps):
     assert (run.status, steps.calls) == (Status.SUCCEEDED, ["first", "second"])
 
 
-def test_no_step_begins_after_the_first_fifth_unless_twice_the_longest_one_fits(steps):
-    @step
+@pytest.mark.parametrize("is_atomic", [False, True])
+def test_no_step_begins_after_the_first_fifth_unless_twice_the_longest_one_fits(steps, is_atomic):
+    @step(atomic=is_atomic)
     def upload():
         steps.has_begun.set()
-        time.sleep(3.6)
+        transaction.on_commit(lambda: time.sleep(3.6))
 
     run = stop_during(lambda: [upload(), steps.note("next")], steps, timeout=10)
     assert (run.status, steps.calls) == (Status.WAITING, [])

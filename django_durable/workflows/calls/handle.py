@@ -31,8 +31,9 @@ from django_durable.workflows.calls.task_calls import record_status, unrecorded_
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised
-from django_durable.workflows.runtime.context import check_may_read, current_workflow
+from django_durable.workflows.runtime.context import current_workflow
 from django_durable.workflows.runtime.driver import perform, twin
+from django_durable.workflows.runtime.guards import check_may_read
 
 if TYPE_CHECKING:
     import typing_extensions

@@ -87,9 +87,10 @@ def _send(
             "output": serializer.encode(to_answer(True), "the result", tag),
             "late_output": serializer.encode(to_answer(False), "the result", tag),
         }
+        fingerprints = call.build_fingerprints()
         change = base.build_change(context, call.number, SEND, "insert_sent_messages", row)
         change = change._replace(
-            params={**change.params, **outputs, "receivers": receivers, "fingerprints": call.fingerprints},
+            params={**change.params, **outputs, "receivers": receivers, "fingerprints": fingerprints},
             topic=f"message {row['topic']}" if receivers else None,
             recipients=receivers,
             queue=context.run.queue,

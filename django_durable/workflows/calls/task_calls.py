@@ -16,7 +16,7 @@ from django_durable import compat
 from django_durable.core.record_names import STATUS
 from django_durable.core.run import Wait
 from django_durable.database.retry import retry_on_outage
-from django_durable.exceptions import WorkflowNotFound
+from django_durable.exceptions import UnexpectedStep, WorkflowNotFound
 from django_durable.registry import Call
 from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.workflows.calls import base
@@ -66,8 +66,14 @@ class NewCall(NamedTuple):
     """A call that isn't replayed from the history."""
 
     number: int
-    fingerprints: str | None  # to be stored with its checkpoint
+    access: Access | None  # None in a workflow
     earlier: list[EarlierCall | None]  # for each of its effects, the call of an earlier attempt that had it
+
+    def build_fingerprints(self, skipped: Iterable[int] = ()) -> str | None:
+        """Return the `fingerprints` of its checkpoint. `skipped` has the indexes of effects that it lacks."""
+        if self.access is None:
+            return None
+        return self.access._replace(skipped=[self.access.calls[index] for index in skipped]).dumps()
 
 
 def record_effects(
@@ -102,6 +108,8 @@ def record_effects(
     def replay(recorded: StoredCheckpoint) -> Any:
         access = Access.of(recorded)
         if access is not None and access.calls != calls:
+            if not (task.had_begun or context.is_dry_run):  # Its enqueues keep it from departing.
+                raise context.stop.set(UnexpectedStep(context.run.id, number, f"{name} of another run", name))
             warn_about_arguments(context, number, name)
         elif access is not None:
             check_payload(access.digest)
@@ -109,9 +117,9 @@ def record_effects(
 
     def is_repeated(recorded: StoredCheckpoint) -> bool:
         access = Access.of(recorded)
-        return (
-            access is not None and access.calls == calls and recorded.error is None and is_current(recorded)
-        )
+        if access is None or access.calls != calls or access.skipped:
+            return False
+        return recorded.error is None and is_current(recorded)
 
     def execute() -> Any:
         if recorded is not None:
@@ -125,8 +133,9 @@ def record_effects(
         if first is not None and first.calls == calls:
             return base.record_copy(context, number, name, first, Access(calls, first.digest).dumps())
         digest = None if payload is NO_PAYLOAD else build_digest(context.run.id, 0, call)
-        fingerprints = Access(calls, digest).dumps()
-        act = partial(write, NewCall(number, fingerprints, earlier))
+        access = Access(calls, digest)
+        fingerprints = access.dumps()
+        act = partial(write, NewCall(number, access, earlier))
         return base.recording_errors(
             context, number, name, act, lambda row: row._replace(fingerprints=fingerprints)
         )
@@ -147,7 +156,9 @@ def record_status(context: WorkflowContext, read: Callable[[], str], *, is_used:
     def write(call: NewCall) -> str:
         status = retry_on_outage(read, context.using)
         context.journal.record(
-            base.build_checkpoint(context, call.number, STATUS, status, fingerprints=call.fingerprints)
+            base.build_checkpoint(
+                context, call.number, STATUS, status, fingerprints=call.build_fingerprints()
+            )
         )
         return status
 

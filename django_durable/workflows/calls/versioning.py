@@ -34,6 +34,8 @@ def patch(name: str) -> DurableCall:
         return _answer(False)
     if recorded is None and context.numbering.has_task_ahead:
         return _answer(False)
+    if recorded is None and task is not None and task.has_passed_without(marker, context.numbering.next):
+        return _answer(False)
     number = context.take_number()
     if recorded is not None:
         return _answer(True)

@@ -90,17 +90,19 @@ class NumbersInOrder:
         self._recorded = {row.key: abs(row.step) for row in history.values() if row.key is not None}
         self.highest = max(map(abs, history), default=0)
         self.has_only_body_calls = not self._recorded
+        self._lowest_keyed = min(self._recorded.values(), default=0)
+        self._has_branch_called = False
 
     def peek(self, branch: Branch, call: int) -> StepNumber:
         """Return the call's recorded number, or the number that it would take now."""
         if self.has_only_body_calls and not branch.name:
             return StepNumber(call)
-        if self._has_unkeyed_attempts(branch, call):
-            return StepNumber(call)  # With a key, the step would get another idempotency key.
         key = branch.build_key(call)
         number = (
             self._recorded.get(key) or self._find_unkeyed(branch, call) or self._find_by_timer(branch, call)
         )
+        if number is None and self._began_unkeyed(branch, call):
+            return StepNumber(call)  # With a key, a step would get another idempotency key.
         found = StepNumber(number or self.highest + 1)
         found.key = key
         return found
@@ -108,6 +110,7 @@ class NumbersInOrder:
     def take(self, branch: Branch, call: int) -> StepNumber:
         if branch.name:
             self.has_only_body_calls = False
+            self._has_branch_called = True
         number = StepNumber(call) if self.has_only_body_calls else self.peek(branch, call)
         if number > self.highest:
             self.highest = number
@@ -120,10 +123,13 @@ class NumbersInOrder:
         recorded = None if branch.name else self._history.get(call)
         return call if recorded is not None and recorded.key is None else None
 
-    def _has_unkeyed_attempts(self, branch: Branch, call: int) -> bool:
-        """Return whether this call is a step that began before any asyncio task made a call."""
-        attempts = None if branch.name else self._history.get(-call)
-        return attempts is not None and attempts.key is None and branch.build_key(call) not in self._recorded
+    def _began_unkeyed(self, branch: Branch, call: int) -> bool:
+        """Return whether a call without a result was first made before any asyncio task made a call."""
+        if branch.name:
+            return False
+        if (attempts := self._history.get(-call)) is not None:
+            return attempts.key is None
+        return not self._has_branch_called and call < self._lowest_keyed
 
     def _find_by_timer(self, branch: Branch, call: int) -> int | None:
         """Return the step number of a waiting call that has recorded only its timeout so far, or None."""

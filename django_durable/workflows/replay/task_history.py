@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import Any, NamedTuple
 
@@ -27,6 +27,7 @@ from django_durable.core.record_names import (
     SET_EVENT,
     VALUES,
     WRITE_STREAM,
+    build_record_name,
 )
 from django_durable.database.statements import plain_array
 from django_durable.exceptions import Fail
@@ -35,13 +36,25 @@ from django_durable.runs.fingerprints import LENGTH, Fingerprints, hash_text, nu
 from django_durable.runs.writes import Change, Evidence
 from django_durable.workflows.replay.numbering import Numbering, get_branch_name
 from django_durable.workflows.replay.task_enqueues import TaskEnqueues
-from django_durable.workflows.replay.timers import FIRST_TIMER
 from django_durable.workflows.state.journal import Journal
 
-EARLIER_CALLS_STEP = FIRST_TIMER + 1  # far from all other records. Deleting any later calls deletes it too.
 EARLIER_CALLS_FORMAT = 8  # Older workers would repeat the calls that are set aside.
 # These calls are recognized by their order among the calls of the same name.
 COUNTED = (*VALUES, WRITE_STREAM, CLOSE_STREAM)
+# These commands set a value. They aren't set aside, because a later attempt may have set another.
+SETTERS = frozenset(
+    build_record_name(verb)
+    for verb in (
+        "pause",
+        "pause_workflows",
+        "set_attributes",
+        "set_delay",
+        "set_latest_version",
+        "set_priority",
+        "unpause",
+        "unpause_workflows",
+    )
+)
 AFTER_UNRECORDED = (
     "The task called {write} inside atomic(), where it isn't recorded, and then reached {call}. A replay "
     "would repeat {write}. Move the atomic() block into a step with atomic=True, or move {write} out of it."
@@ -53,6 +66,7 @@ class Access(NamedTuple):
 
     calls: list[str]  # a hash of each effect, such as a message to one run, with a suffix for repeats
     digest: str | None = None  # of a message's payload
+    skipped: Sequence[str] = ()  # the effects that didn't happen, because a run's status didn't allow them
     is_fixed: bool = False  # whether a step or a wait has begun after the call
 
     @classmethod
@@ -61,7 +75,7 @@ class Access(NamedTuple):
         return cls(**data) if "calls" in data else None
 
     def dumps(self) -> str:
-        return json.dumps({"calls": self.calls, "digest": self.digest})
+        return json.dumps({"calls": self.calls, "digest": self.digest, "skipped": self.skipped})
 
 
 class EarlierCall(NamedTuple):
@@ -71,6 +85,13 @@ class EarlierCall(NamedTuple):
     digest: str | None
     output: str | None
     serialization: str
+
+
+class EarlierPath(NamedTuple):
+    """What `patch()` needs to know about the records that have been set aside."""
+
+    reach: int = 0  # the highest step number among those that had an effect
+    patches: Sequence[str] = ()  # the names of the records of patches
 
 
 class TaskHistory:
@@ -88,6 +109,10 @@ class TaskHistory:
         self._is_fixed = self.had_begun or any(_is_unidentified(row) for row, _ in rows)
         self._has_access = journal.earlier_calls is not None or any(access for _, access in rows)
         self._has_departed = False
+        earlier = journal.earlier_calls
+        self._path = (
+            EarlierPath() if earlier is None else EarlierPath(**json.loads(earlier.fingerprints or "{}"))
+        )
         self._number_to_fix: int | None = None
         self._seen: Counter[str] = Counter()
 
@@ -95,6 +120,11 @@ class TaskHistory:
     def is_open(self) -> bool:
         """Whether this execution may depart from the history. Otherwise, calls are matched by position."""
         return self._has_access and not self._is_fixed
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether a retry could still depart from the calls of this execution."""
+        return self.is_open and not self.has_begun
 
     @cached_property
     def enqueues(self) -> TaskEnqueues:
@@ -119,6 +149,10 @@ class TaskHistory:
 
     def find_earlier(self, call: str) -> EarlierCall | None:
         return self._earlier_calls.get(call)
+
+    def has_passed_without(self, marker: str, number: int) -> bool:
+        """Return whether the calls that are set aside went past this step number without this patch."""
+        return number <= self._path.reach and marker not in self._path.patches
 
     def begin_step_or_wait(self, call: str, *, is_instant: bool) -> None:
         """Note that the task is no longer plain. Fail it if a replay would repeat what it has done."""
@@ -171,9 +205,9 @@ class TaskHistory:
         params = {
             # The asyncio timers start over, as they do in any other retry of a plain task.
             "steps": plain_array([*steps, *(row.step for row in journal.timer_records)]),
-            "step": EARLIER_CALLS_STEP,
             "name": EARLIER_CALLS,
             "output": json.dumps({"calls": calls, "runs": runs}) if has_results else None,
+            "fingerprints": json.dumps(self._path._asdict()),
             "headers": json.dumps({FORMAT_HEADER: EARLIER_CALLS_FORMAT} if has_results else {}),
         }
         journal.commit(Change(journal.run.fence, "delete_earlier_calls", params, Evidence.DELETION))
@@ -188,13 +222,18 @@ class TaskHistory:
             counted = _count(row.name, row.key, seen)
             if step not in steps:
                 continue
-            if row.name in ENQUEUES:
-                self._get_earlier_runs().update(self.enqueues.runs_at(step))
             access = Access([counted]) if counted else Access.of(row)
-            if access is not None and row.error is None:
+            if row.name.startswith(PATCH):
+                self._path = self._path._replace(patches=sorted({*self._path.patches, row.name}))
+            elif row.name in ENQUEUES:
+                self._get_earlier_runs().update(self.enqueues.runs_at(step))
+            elif access is not None and row.error is None and row.name not in SETTERS:
                 whole = row if row.later is None else row.later()
-                call = EarlierCall(access.calls, access.digest, whole.output, whole.serialization)
-                self._earlier_calls.update(dict.fromkeys(access.calls, call))
+                done = [each for each in access.calls if each not in access.skipped]
+                call = EarlierCall(done, access.digest, whole.output, whole.serialization)
+                self._earlier_calls.update(dict.fromkeys(done, call))
+            if row.name in ENQUEUES or (access is not None and access.calls):
+                self._path = self._path._replace(reach=max(self._path.reach, step))
 
     @cached_property
     def _stored(self) -> dict[str, Any]:

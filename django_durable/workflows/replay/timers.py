@@ -301,9 +301,13 @@ class Timers:
         self.surviving = []
         return first, self._build_change(keys) if keys else None
 
-    def list_ended_since(self, calls: int) -> list[int]:
-        """Return the step numbers, without signs, of the timers that ended after this many calls or later."""
-        return [-self._records[key].step for key, ended_at in self._ended.items() if ended_at >= calls]
+    def find_ended_since(self, calls: int) -> dict[int, int]:
+        """Return the timers that ended after this many calls or later.
+
+        The result maps their step numbers, without signs, to the number of calls at their end.
+        """
+        ended = self._ended.items()
+        return {-self._records[key].step: ended_at for key, ended_at in ended if ended_at >= calls}
 
     def _set_record(self, key: str, alias: str, until: float, *, after: int | None) -> None:
         if key in self._records:

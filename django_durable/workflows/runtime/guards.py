@@ -32,8 +32,9 @@ from django_durable import compat
 from django_durable.core.header_keys import SHIFTED_HEADER
 from django_durable.core.record_names import RETRIES
 from django_durable.core.run import Run
+from django_durable.exceptions import InsideWorkflow
 from django_durable.registry import workflows
-from django_durable.runs.checkpoints import FIRST_ATTEMPT_MARK
+from django_durable.runs.begun_steps import FIRST_ATTEMPT_MARK
 from django_durable.runs.writes import Change, Evidence
 from django_durable.workflows.instances.tracking import note_statement
 from django_durable.workflows.replay.branches import list_awaits
@@ -91,6 +92,11 @@ OTHER_ARGUMENTS = (
     "Run %s %s replayed call %d, %s, with other arguments than the recorded ones. The call only returned its "
     "recorded result, so work may be skipped or done twice. Read rows, clocks and random numbers in a step, "
     "sort sets, and use patch() when you change the calls of a workflow."
+)
+REUSED_KEY = (
+    "Run %s %s repeats call %d, %s, with the same idempotency key but other arguments. The service that gets "
+    "the key may ignore or reject the request. Read rows, clocks and random numbers in a step, and use "
+    "patch() when you change the calls of a workflow."
 )
 OTHER_PAYLOAD = (
     "Run %s %s repeated call %d, %s, with another payload. It wasn't sent, because an earlier attempt has "
@@ -179,6 +185,24 @@ def _check_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool,
             _report_query(context.loops.queries.add)
         return result
     return execute(sql, params, many, details)
+
+
+def check_may_read(call: str) -> None:
+    """Check an unrecorded read of other runs, such as `control.counts()`.
+
+    Raise InsideWorkflow in a workflow function, or in a task that has begun a step or a wait. Before that,
+    treat the read like a query.
+    """
+    context = current_workflow()
+    if context is None:
+        return
+    if context.task is None or context.task.has_begun:
+        raise InsideWorkflow(call)
+    line = find_project_line(compat.walk_stack(inspect.currentframe())) or UNKNOWN_LINE
+    if context.task.had_begun:
+        _warn_about_line(context, "query_in_body", READS_AGAIN, line)
+    else:
+        context.loops.queries.add(line)
 
 
 def _has_several_rows(cursor: Any) -> bool:
@@ -331,8 +355,7 @@ def warn_about_arguments(
     context: WorkflowContext, number: int, title: str, message: str = OTHER_ARGUMENTS
 ) -> None:
     """Report that a replayed call's arguments differ from the recorded ones."""
-    line = find_project_line(compat.walk_stack(inspect.currentframe())) or _find_awaited_line()
-    call = f"{title} ({line or UNKNOWN_LINE})"
+    call = _describe_call(context, title)
     if context.is_dry_run:
         context.fit.changed_calls.append(call)
         return
@@ -350,6 +373,24 @@ def warn_about_arguments(
 def warn_about_payload(context: WorkflowContext, number: int) -> None:
     """Report that a task has repeated a send with another payload."""
     warn_about_arguments(context, number, "send()", OTHER_PAYLOAD)
+
+
+def warn_about_key(context: WorkflowContext, number: int, title: str) -> None:
+    """Report that a step which has begun is repeated with the same idempotency key but other arguments."""
+    call = _describe_call(context, title)
+    if context.is_dry_run:
+        context.fit.changed_calls.append(call)
+    else:
+        warn_once(context.run, "reused_key", REUSED_KEY, number, call)
+
+
+def _describe_call(context: WorkflowContext, title: str) -> str:
+    """Return the title of the current durable call, followed by the project's line that makes it."""
+    if context.is_async and current_task() is None:
+        line = _find_awaited_line()
+    else:
+        line = find_project_line(compat.walk_stack(inspect.currentframe()))
+    return f"{title} ({line or UNKNOWN_LINE})"
 
 
 def _find_awaited_line() -> str:

@@ -41,7 +41,10 @@ class Activity:
 
     def end_step(self, number: int) -> None:
         if (step := self.running_steps.pop(number, None)) is not None:
-            self._longest_ended_step = max(self._longest_ended_step, time.monotonic() - step[1])
+            self.note_step(time.monotonic() - step[1])
+
+    def note_step(self, seconds: float) -> None:
+        self._longest_ended_step = max(self._longest_ended_step, seconds)
 
     @contextmanager
     def waiting_for(self, obstacle: Obstacle) -> Iterator[None]:

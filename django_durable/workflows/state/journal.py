@@ -20,7 +20,8 @@ from django_durable.core.record_names import ASYNCIO_TIMER, EARLIER_CALLS
 from django_durable.core.run import Run, Wait, Waiting
 from django_durable.exceptions import Suspended
 from django_durable.registry import workflows
-from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint, find_begun_steps
+from django_durable.runs.begun_steps import add_keys, find_begun_steps
+from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Receipt, Write
 from django_durable.workflows.state.commit_order import CommitOrder
 from django_durable.workflows.state.host import Host
@@ -43,7 +44,8 @@ class Journal:
         self.begun_steps: History = {}  # They have no result yet, but a replay must call them again.
         self.earlier_calls: StoredCheckpoint | None = None  # See `replay.task_history`. It is kept out too.
         if history and min(history) < 0:
-            self.begun_steps = find_begun_steps(history)
+            history = add_keys(history)
+            self.begun_steps = find_begun_steps(history, is_task=workflows.get(run.name).may_do_without_steps)
             self.timer_records = [row for row in history.values() if row.name == ASYNCIO_TIMER]
             self.earlier_calls = next((row for row in history.values() if row.name == EARLIER_CALLS), None)
             self.history = {

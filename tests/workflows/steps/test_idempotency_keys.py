@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import threading
 from contextlib import suppress
 from io import StringIO
 
@@ -10,7 +11,7 @@ import pytest
 from django.contrib.auth.models import User
 from django.core.management import CommandError, call_command
 
-from django_durable import Status, control, in_batches, patch, recv, sleep, step, workflow
+from django_durable import Status, ain_batches, control, in_batches, patch, recv, sleep, step, workflow
 from django_durable.exceptions import UnexpectedStep
 from django_durable.models import StepOutput
 from django_durable.testing import crash_at, drain, shift
@@ -154,8 +155,33 @@ def test_other_arguments_cause_a_warning(caplog):
     charge = build_charge()
     run = cut_off(lambda: charge(1))
     deploy(lambda: charge(2))
+    assert control.replay(run).warnings
     proceed(run)
     assert "other arguments" in caplog.text
+    assert "other_arguments" not in [entry["event"] for entry in run.record.activity]  # Nothing was skipped.
+
+
+def test_a_retry_after_a_mismatch_does_not_repeat_a_failure_that_was_handled():
+    first = step(name="first provider")(lambda: effects.append("first") or 1 / 0)
+    charge = build_charge(max_attempts=2, interval=600)
+
+    def build(added):
+        def pay():
+            try:
+                first()
+            except ZeroDivisionError:
+                added()
+                charge()
+
+        return pay
+
+    outages.append(TimeoutError())
+    run = deploy(build(lambda: None)).enqueue()
+    drain()
+    for added in check_fraud, lambda: None:
+        deploy(build(added))
+        proceed(run)
+    assert (run.status, effects, keys) == (Status.SUCCEEDED, ["first"], [keys[0]] * 2)
 
 
 @pytest.mark.parametrize("is_async", [False, True])
@@ -195,6 +221,79 @@ class TestAsyncWorkflows:
         drain()
         proceed(run)
         assert (run.status, keys) == (Status.SUCCEEDED, [keys[0]] * 2)
+
+
+def test_an_interrupted_batch_keeps_its_key_beside_a_task_whose_step_has_begun():
+    User.objects.create()
+    has_begun = threading.Event()
+
+    @step
+    async def mail(users, idempotency_key):
+        effects.append(idempotency_key)
+        has_begun.set()
+        while not keys:
+            await asyncio.sleep(0.01)
+
+    @step(name="charge")
+    async def charge(idempotency_key):
+        while not has_begun.is_set():
+            await asyncio.sleep(0.01)
+        keys.append(idempotency_key)
+
+    async def tip():
+        await charge()
+
+    async def pay():
+        await asyncio.gather(ain_batches(User.objects.all(), mail), tip())
+
+    with crash_at(mail, when="after"):
+        run = cut_off(pay)
+    proceed(run)
+    assert (run.status, effects, keys) == (Status.SUCCEEDED, [effects[0]] * 2, [keys[0]] * 2)
+
+
+def test_a_retry_need_not_repeat_the_fallback_after_a_timeout():
+    charge = build_charge(is_async=True)
+
+    @step
+    async def search():
+        if not keys:
+            await asyncio.sleep(60)
+
+    async def falls_back():
+        try:
+            async with asyncio.timeout(600 if keys else 0.01):
+                await search()
+        except TimeoutError:
+            await charge()
+        await check_fraud.acall()
+
+    outages.append(TimeoutError())
+    run = deploy(falls_back).enqueue()
+    drain()
+    proceed(run)
+    assert (run.status, len(keys), effects) == (Status.SUCCEEDED, 1, ["check"])
+
+
+def test_a_retry_holds_each_of_several_concurrent_steps_to_its_place():
+    charge = build_charge(is_async=True)
+
+    async def twice():
+        errors = await asyncio.gather(charge(), charge(), return_exceptions=True)
+        raise ExceptionGroup("declined", errors)
+
+    async def edited():
+        await charge()
+        await check_fraud.acall()
+        await charge()
+
+    outages.extend([TimeoutError(), TimeoutError()])
+    run = deploy(twice).enqueue()
+    drain()
+    deploy(edited)
+    proceed(run)
+    with pytest.raises(UnexpectedStep):
+        run.result(timeout=0)
 
 
 @pytest.mark.parametrize("kind", ["without a key", "own key", "atomic", "earlier release"])

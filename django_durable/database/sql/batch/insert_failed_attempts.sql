@@ -12,7 +12,7 @@ WITH {{own_run}}, kept AS (
     FROM owned
     ON CONFLICT (workflow_id, step) DO UPDATE
         SET output = excluded.output, attempts = excluded.attempts, completed_at = excluded.completed_at,
-            fingerprints = excluded.fingerprints,
+            key = excluded.key, fingerprints = excluded.fingerprints, digest = excluded.digest,
             started_at = CASE WHEN {{is_first_attempt}} THEN excluded.started_at ELSE s.started_at END
 )
 SELECT owned.id FROM owned

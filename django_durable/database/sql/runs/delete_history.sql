@@ -1,8 +1,8 @@
 -- Delete the history of runs from a given step on, and the given failed steps before it.
 -- This deletes checkpoints, events and stream entries, and marks received messages as not received. Without a step, the
 -- cut starts at the first failure that no success followed. A cut at a step of the body keeps the branches that began
--- before it (see older_branch_numbers). A retry repeats the first failed step with the same idempotency key, so it keeps
--- the record that reserves that step's number, and only resets its attempts.
+-- before it (see older_branch_numbers). A step that the retry is certain to repeat must get the same idempotency key, so
+-- the record of its beginning is only reset (see runs/begun_steps.py). Only a rewind deletes what a task has set aside.
 --   indexes    durable_step_output_pkey, durable_message_step, durable_stream_entry_pkey, durable_event_history_pkey,
 --              durable_event_pkey, durable_workflow_status_pkey
 --   locks      the rows it changes; exact only if the transaction has locked the runs
@@ -25,15 +25,11 @@ WITH asked AS MATERIALIZED (
     GROUP BY asked.id
 ), {{older_branch_numbers}}, failed AS MATERIALIZED (
     SELECT * FROM unnest(%(failed_ids)s::text[], %(failed_steps)s::int[]) AS failed (id, step)
-), first_failed AS MATERIALIZED (
-    SELECT failed.id, min(failed.step) AS step FROM failed GROUP BY failed.id
-    UNION ALL
-    SELECT given.id, given.step FROM given JOIN asked ON asked.id = given.id WHERE asked.step IS NULL
 ), reserved AS (
     UPDATE durable_step_output AS s
-    SET output = %(first_attempt)s::text, attempts = 0
-    FROM first_failed
-    WHERE s.workflow_id = ANY(ARRAY[first_failed.id]) AND s.step = -first_failed.step AND s.fingerprints IS NOT NULL
+    SET output = %(after_retry)s::text, attempts = 0, key = NULL
+    FROM unnest(%(certain_ids)s::text[], %(certain_steps)s::int[]) AS certain (id, step)
+    WHERE s.workflow_id = ANY(ARRAY[certain.id]) AND s.step = -certain.step AND s.fingerprints IS NOT NULL
     RETURNING s.workflow_id, s.step
 ), steps AS (
     DELETE FROM durable_step_output AS s
@@ -45,7 +41,7 @@ WITH asked AS MATERIALIZED (
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = abs(s.step))
         OR s.name LIKE 'durable.%%.timer'
             AND EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = s.step - 1)
-    ) AND (s.workflow_id, s.step) NOT IN (TABLE reserved)
+    ) AND (s.workflow_id, s.step) NOT IN (TABLE reserved) AND (%(is_rewind)s::bool OR s.step <> -{{set_aside_step}})
     RETURNING s.workflow_id, s.step, s.child, s.name, s.error, given.step AS cut_from
 ), messages AS (
     UPDATE durable_message AS m
@@ -66,7 +62,7 @@ WITH asked AS MATERIALIZED (
             SELECT FROM older WHERE older.id = given.id AND t.step BETWEEN older.first AND older.last
         )
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = t.step)
-    )
+    ) AND (%(is_rewind)s::bool OR t.step <> {{set_aside_step}})
 ), history AS (
     DELETE FROM durable_event_history AS h
     USING given

@@ -27,7 +27,7 @@ WITH given AS MATERIALIZED (
     JOIN durable_step_output AS s ON s.workflow_id = ANY(ARRAY[copied.original])
     -- every column as it is, except for the run's id
     CROSS JOIN LATERAL jsonb_populate_record(s, jsonb_build_object('workflow_id', copied.id)) AS copy
-    WHERE (s.step + 0 > 0 OR s.name = 'durable.asyncio_timer') AND ({{position_in_history}} < %(step)s OR EXISTS (
+    WHERE (s.step + 0 > 0 OR s.name IN ('durable.asyncio_timer', 'durable.earlier_calls')) AND ({{position_in_history}} < %(step)s OR EXISTS (
         SELECT FROM older WHERE older.id = copied.original AND s.step BETWEEN older.first AND older.last
     ))
 ), history AS (

@@ -1,0 +1,66 @@
+"""Records that a step has begun with a generated idempotency key, which depends on its number and name.
+
+Before its first attempt, such a step writes the RETRIES record that otherwise appears with its first failure.
+The record's `fingerprints` identify the call. Workers of version 0.7.0 ignore them, and see a step without
+failures.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+
+from django_durable.core.record_names import RETRIES
+from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+
+# The record's output until an attempt fails, and after a retry of the run. SQL looks for the marks in them.
+FIRST_ATTEMPT_MARK = '"is_first_attempt": true'
+RETRIED_RUN_MARK = '"is_retried_run": true'
+FIRST_ATTEMPT = f'{{{FIRST_ATTEMPT_MARK}, "until": 0, "errors": []}}'
+AFTER_RETRY = f'{{{FIRST_ATTEMPT_MARK}, {RETRIED_RUN_MARK}, "until": 0, "errors": []}}'
+
+
+def build_begun_mark(number: StepNumber, step_name: str) -> str:
+    """Return the `fingerprints` of the record."""
+    # The column `key` stays empty until an attempt fails. If a worker of version 0.7.0 saw a key there, it
+    # would give new numbers to the unfinished calls that have none.
+    return json.dumps({"step": step_name, "key": number.key})
+
+
+def add_keys(history: Mapping[int, StoredCheckpoint]) -> dict[int, StoredCheckpoint]:
+    """Return the history with the `key` of each such record filled in.
+
+    Leave the record out if a worker of version 0.7.0 has repeated its step under another number.
+    """
+    numbers = {row.key: abs(row.step) for row in history.values() if row.key is not None}
+    completed = dict(history)
+    for step, row in history.items():
+        if not _is_marked(row) or -step in history:
+            continue
+        key = json.loads(row.fingerprints or "{}")["key"]
+        if numbers.get(key or f":{-step}", -step) == -step:
+            completed[step] = row._replace(key=key)
+        else:
+            del completed[step]
+    return completed
+
+
+def find_begun_steps(
+    history: Mapping[int, StoredCheckpoint], *, is_task: bool
+) -> dict[int, StoredCheckpoint]:
+    """Return the steps that have begun but not ended, and that a replay therefore has to call again.
+
+    Each is given as its RETRIES record, with the number and the name of the step. The retry of a task may
+    skip work that turns out to be done, so it isn't held to the step that failed.
+    """
+    return {
+        -step: row._replace(step=-step, name=json.loads(row.fingerprints or "{}")["step"])
+        for step, row in history.items()
+        if _is_marked(row)
+        and -step not in history
+        and not (is_task and RETRIED_RUN_MARK in (row.output or ""))
+    }
+
+
+def _is_marked(row: StoredCheckpoint) -> bool:
+    return row.name == RETRIES and row.fingerprints is not None
