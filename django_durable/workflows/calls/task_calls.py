@@ -155,10 +155,9 @@ def record_status(context: WorkflowContext, read: Callable[[], str], *, is_used:
 
     def write(call: NewCall) -> str:
         status = retry_on_outage(read, context.using)
+        fingerprints = call.build_fingerprints()
         context.journal.record(
-            base.build_checkpoint(
-                context, call.number, STATUS, status, fingerprints=call.build_fingerprints()
-            )
+            base.build_checkpoint(context, call.number, STATUS, status, fingerprints=fingerprints)
         )
         return status
 

@@ -110,11 +110,9 @@ class TaskHistory:
         self._has_access = journal.earlier_calls is not None or any(access for _, access in rows)
         self._has_departed = False
         earlier = journal.earlier_calls
-        self._path = (
-            EarlierPath() if earlier is None else EarlierPath(**json.loads(earlier.fingerprints or "{}"))
-        )
-        self._number_to_fix: int | None = None
-        self._seen: Counter[str] = Counter()
+        self._path = EarlierPath(**json.loads(earlier.fingerprints or "{}")) if earlier else EarlierPath()
+        self._number_to_fix: int | None = None  # the call whose record is to get `is_fixed`
+        self._seen: Counter[str] = Counter()  # how often this execution has made each call
 
     @property
     def is_open(self) -> bool:
@@ -135,7 +133,8 @@ class TaskHistory:
         """Note a call that reads, messages or controls other runs, and return an id for each effect."""
         # An async task can depart only before it begins, because its calls begin on the event loop.
         self._has_access |= not (self._journal.is_async and self._journal.history)
-        hashes = [hash_text(repr((name, effect)), None)[:LENGTH] for effect in effects]
+        texts = [json.dumps([name, effect], default=repr) for effect in effects]
+        hashes = [hash_text(text, None)[:LENGTH] for text in texts]
         return number_repeats(hashes, self._seen)
 
     def note_access(self, number: int) -> None:
@@ -159,9 +158,8 @@ class TaskHistory:
         self.has_begun = True
         self.may_be_suspended |= not is_instant
         if self.unrecorded_write is not None:  # A retry would repeat it too.
-            raise self._journal.stop.set(
-                Fail(AFTER_UNRECORDED.format(write=self.unrecorded_write, call=call))
-            )
+            message = AFTER_UNRECORDED.format(write=self.unrecorded_write, call=call)
+            raise self._journal.stop.set(Fail(message))
 
     def take_fixing_writes(self) -> Iterator[Change]:
         """Yield the write that records that a step or a wait has begun, if one is still needed.
@@ -199,6 +197,7 @@ class TaskHistory:
         if not steps or journal.host.is_dry_run:
             return
         self._set_aside(steps)
+        # A call with several effects is listed under each of them, but stored once.
         calls = list({id(call): call for call in self._earlier_calls.values()}.values())
         runs = self._get_earlier_runs()
         has_results = bool(calls or runs)

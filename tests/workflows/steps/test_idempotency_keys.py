@@ -231,7 +231,7 @@ def test_an_interrupted_batch_keeps_its_key_beside_a_task_whose_step_has_begun()
     async def mail(users, idempotency_key):
         effects.append(idempotency_key)
         has_begun.set()
-        while not keys:
+        while len(keys) < 2:
             await asyncio.sleep(0.01)
 
     @step(name="charge")
@@ -246,8 +246,7 @@ def test_an_interrupted_batch_keeps_its_key_beside_a_task_whose_step_has_begun()
     async def pay():
         await asyncio.gather(ain_batches(User.objects.all(), mail), tip())
 
-    with crash_at(mail, when="after"):
-        run = cut_off(pay)
+    run = cut_off(pay)
     proceed(run)
     assert (run.status, effects, keys) == (Status.SUCCEEDED, [effects[0]] * 2, [keys[0]] * 2)
 
