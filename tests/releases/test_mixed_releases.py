@@ -165,7 +165,7 @@ def test_a_step_keeps_its_key_and_its_attempts_while_both_releases_take_turns(wo
         drain(most=0)
     with worker("0.7.0"):
         until(lambda: run.status == "WAITING")
-    assert "retrying" in [reason.cause for reason in control.why_waiting(run)]
+    assert control.Cause.RETRY in [reason.cause for reason in control.why_waiting(run)]
     shift(3600)
     drain()
     shift(3600)

@@ -132,7 +132,10 @@ def test_a_call_has_the_same_effects_in_a_retried_task_as_in_a_view(enqueue_task
             raise ConnectionError
 
     savepoint = transaction.savepoint()
-    make_calls(dict.fromkeys("".join(attempts)))
+    # From its first difference on, a retry repeats the commands that only set a value.
+    is_repeated = name.startswith(("set_", "pause", "unpause")) and attempts[0][0] != attempts[1][0]
+    subjects = "".join(attempts)
+    make_calls(subjects if is_repeated else dict.fromkeys(subjects))
     let_an_hour_pass()
     in_view = values.copy(), read_effects()
     transaction.savepoint_rollback(savepoint)

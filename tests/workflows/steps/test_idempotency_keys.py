@@ -11,7 +11,18 @@ import pytest
 from django.contrib.auth.models import User
 from django.core.management import CommandError, call_command
 
-from django_durable import Status, ain_batches, control, in_batches, patch, recv, sleep, step, workflow
+from django_durable import (
+    Status,
+    ain_batches,
+    control,
+    in_batches,
+    patch,
+    recv,
+    sleep,
+    step,
+    workflow,
+    workflow_id,
+)
 from django_durable.exceptions import UnexpectedStep
 from django_durable.models import StepOutput
 from django_durable.testing import crash_at, drain, shift
@@ -320,6 +331,18 @@ def test_a_step_that_has_only_begun_is_not_shown_as_retrying(admin_client):
         page = admin_client.get(f"/admin/durable/workflowstatus/{run.id}/change/").context["durable"]
         assert not [word for word in ("retr", "snoozed", "attempt") if word in output.getvalue().lower()]
         assert not [row for row in page["steps"].rows if row.retries or len(row.bars) > 1]
-        assert "retrying" not in [reason.cause for reason in control.why_waiting(run)]
         drain()
     assert [each.attempts for each in run.steps()] == [1]
+
+
+def test_a_running_step_counts_as_retrying_only_after_a_failure():
+    @step(max_attempts=2, interval=0)
+    def charge(idempotency_key):
+        causes = [reason.cause for reason in control.why_waiting(workflow_id())]
+        effects.append(control.Cause.RETRY in causes)
+        call_provider(idempotency_key)
+
+    outages.append(TimeoutError())
+    deploy(lambda: charge()).enqueue()
+    drain()
+    assert effects == [False, True]
