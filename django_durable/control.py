@@ -326,7 +326,8 @@ def _read_run(call: str, read: Callable[[str, str], T], given: AnyRun) -> T:
 def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
     """Call `read` with a database alias and return its result. `call` names the public function in errors.
 
-    Raise InsideWorkflow in a workflow function, because a replay could read different data.
+    Raise InsideWorkflow in a workflow function, because a replay could read different data. A task may read
+    until it has begun a step or a wait.
     """
     check_may_read(f"control.{call}")
     using = alias or routing.current()

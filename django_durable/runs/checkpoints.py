@@ -33,7 +33,7 @@ class StoredCheckpoint(NamedTuple):
     child: str | None
     completed_at: float  # Unix time, which is faster to read than a datetime
     key: str | None = None
-    fingerprints: str | None = None  # identifies the arguments of an enqueue
+    fingerprints: str | None = None  # identifies an enqueue, a task's call to another run, or a begun step
     digest: str | None = None  # identifies the arguments of a step
     later: Callable[[], StoredCheckpoint] | None = None  # loads the full row if a large output was left out
 
@@ -86,10 +86,13 @@ class Checkpoint(NamedTuple):
         attempts: int = 1,
         seconds: float = 0.0,
         digest: str | None = None,
+        fingerprints: str | None = None,
     ) -> Checkpoint:
         """Build a checkpoint, taking the run id, claim token and default serializer tag from `run`."""
         tag = serialization or run.serialization
-        return cls(run.id, run.token, step, name, output, error, tag, child, attempts, seconds, digest=digest)
+        return cls(
+            run.id, run.token, step, name, output, error, tag, child, attempts, seconds, fingerprints, digest
+        )
 
     @property
     def fence(self) -> Fence:

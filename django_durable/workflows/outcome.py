@@ -222,10 +222,10 @@ def _find_failure_origin(context: WorkflowContext, error: BaseException) -> Fail
     }
     failed = numbering.numbers(origin.steps) if numbering.has_branches else origin.steps
     dropped = {context.awaited.get_step_to_retry(step, context.history) for step in (*failed, *given_up)}
-    first_reach = min([context.failures.find_first_reach(origin), *given_up.values()])
-    certain = _filter_calls(context, (*failed, *given_up), first_reach)
     if context.task is not None and context.task.is_plain:
         return FailureOrigin(tuple(sorted(dropped)), LAST)  # Its retry must not repeat the other calls.
+    first_reach = min([context.failures.find_first_reach(origin), *given_up.values()])
+    certain = _filter_calls(context, (*failed, *given_up), first_reach)
     if not numbering.has_branches:
         return FailureOrigin(tuple(sorted(dropped)), origin.then, certain)
     dropped.update(numbering.taken_from(origin.then))
@@ -235,9 +235,8 @@ def _find_failure_origin(context: WorkflowContext, error: BaseException) -> Fail
 def _filter_calls(context: WorkflowContext, numbers: tuple[int, ...], calls: int) -> tuple[int, ...]:
     """Return those of the step numbers that belong to the first `calls` calls of this execution."""
     ordinals = context.numbering.ordinals(numbers)
-    return tuple(
-        sorted({int(number) for number, ordinal in zip(numbers, ordinals, strict=True) if ordinal <= calls})
-    )
+    found = {int(number) for number, ordinal in zip(numbers, ordinals, strict=True) if ordinal <= calls}
+    return tuple(sorted(found))
 
 
 def _add_timers_to_retry(
@@ -252,9 +251,8 @@ def _add_timers_to_retry(
     if not timers:
         return origin
     origin = origin or FailureOrigin((), LAST)
-    certain = _filter_calls(
-        context, origin.certain, min(timers.values())
-    )  # A timer may have led to the others.
+    # The retry might not reach the calls that followed a timeout, because it might not time out again.
+    certain = _filter_calls(context, origin.certain, min(timers.values()))
     return origin._replace(steps=(*map(int, origin.steps), *timers), certain=certain)
 
 

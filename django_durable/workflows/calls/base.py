@@ -126,8 +126,15 @@ def record_copy(
     context: WorkflowContext, number: int, name: str, earlier: EarlierCall, fingerprints: str | None = None
 ) -> Any:
     """Record and return the result that a call had in an earlier attempt of a task."""
-    checkpoint = Checkpoint.of(context.run, number, name, earlier.output, serialization=earlier.serialization)
-    context.journal.record(checkpoint._replace(fingerprints=fingerprints))
+    checkpoint = Checkpoint.of(
+        context.run,
+        number,
+        name,
+        earlier.output,
+        serialization=earlier.serialization,
+        fingerprints=fingerprints,
+    )
+    context.journal.record(checkpoint)
     return decoded(checkpoint)
 
 
@@ -162,7 +169,7 @@ def build_checkpoint(
     fingerprints: str | None = None,
 ) -> Checkpoint:
     output = serializer.encode(value, f"the result of {name}", context.run.serialization)
-    return Checkpoint.of(context.run, number, name, output, child=child)._replace(fingerprints=fingerprints)
+    return Checkpoint.of(context.run, number, name, output, child=child, fingerprints=fingerprints)
 
 
 def record_result(context: WorkflowContext, number: int, name: str, result: Any) -> Any:

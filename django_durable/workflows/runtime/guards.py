@@ -2,6 +2,7 @@
 
 * Making a durable call, such as calling a step, from another thread.
 * Querying the database, or waiting for the network or a thread, outside a step.
+* Calling a step for each row of a query in a task.
 * Never awaiting an async durable call.
 * Passing different arguments to a call during a replay.
 * Recording a very long history instead of calling `continue_as_new()`.
@@ -9,7 +10,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import inspect
 import json
 import logging
@@ -272,10 +272,6 @@ def _is_installed(path: str) -> bool:
     return path.startswith(PYTHON_FOLDERS) or not LIBRARY_FOLDERS.isdisjoint(PurePath(path).parts)
 
 
-def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
-    return find_project_line(frame for _, frame in reversed(list_awaits(task)))
-
-
 def warn_about_thread() -> None:
     """Warn if the project's code in an async workflow function is handing a call to a thread.
 
@@ -304,7 +300,7 @@ def warn_about_input() -> None:
 
 
 def _get_replayed_function() -> WorkflowContext | None:
-    """Return the run if the caller is its async function, unless that is a Django task without steps."""
+    """Return the run if the caller is its async function, unless that is a task that can't be suspended."""
     context = function_here.get()
     if context is None or context.stop.is_ending:
         return None
@@ -396,8 +392,9 @@ def _describe_call(context: WorkflowContext, title: str) -> str:
 def _find_awaited_line() -> str:
     """Return the line at which an async workflow awaits the call that this thread is working on."""
     scope = scope_here.get()
-    task = None if scope is None else scope.runs_in
-    return "" if scope is None or task is None else _find_awaiting_line(task) or scope.line
+    if scope is None or (task := scope.runs_in) is None:
+        return ""
+    return find_project_line(frame for _, frame in reversed(list_awaits(task))) or scope.line
 
 
 def has_long_history(context: WorkflowContext) -> bool:
