@@ -8,6 +8,7 @@ builds, such as `SimpleLazyObject` and `TaskResult`, and the private names of op
 from __future__ import annotations
 
 import asyncio
+import gc
 import logging
 import os
 import subprocess
@@ -34,6 +35,8 @@ from django.utils.autoreload import StatReloader
 R = TypeVar("R")
 
 MAX_DEPTH = 10  # how many frames or nested coroutines are inspected
+
+_collector_lock = threading.RLock()  # It is reentrant because a signal handler may sample the stacks too.
 
 
 def get_interpreter_flags() -> list[str]:
@@ -68,7 +71,17 @@ def get_disabled_level() -> int:
 
 def get_thread_frames() -> dict[int, FrameType]:
     """Return the innermost frame of each thread, by thread id."""
-    return sys._current_frames()
+    if sys.version_info >= (3, 11, 12):
+        return sys._current_frames()
+    # A garbage collection during this call can deadlock the interpreter (python/cpython#106883).
+    with _collector_lock:
+        was_enabled = gc.isenabled()
+        gc.disable()
+        try:
+            return sys._current_frames()
+        finally:
+            if was_enabled:
+                gc.enable()
 
 
 def walk_stack(frame: FrameType | None) -> Iterator[FrameType]:

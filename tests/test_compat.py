@@ -46,6 +46,32 @@ def test_get_thread_frames_gives_access_to_the_stack_of_the_current_thread():
     assert inspect.currentframe() in compat.walk_stack(compat.get_thread_frames()[threading.get_ident()])
 
 
+SAMPLE_STACKS = """
+import gc, runpy, sys, threading
+
+get_thread_frames = runpy.run_path(sys.argv[1])["get_thread_frames"]
+
+def sample():
+    cycle = [threading.local()]
+    cycle.append(cycle)
+    del cycle
+    get_thread_frames()
+
+for threshold in range(1, 20):
+    gc.set_threshold(threshold)
+    for _ in range(50):
+        sample()
+assert gc.isenabled()
+gc.disable()
+sample()
+assert not gc.isenabled()
+"""
+
+
+def test_get_thread_frames_does_not_freeze_while_thread_locals_are_collected():
+    subprocess.run([sys.executable, "-c", SAMPLE_STACKS, compat.__file__], check=True, timeout=60)
+
+
 def test_get_callback_context_finds_the_running_tasks_context_variables_on_the_stack():
     variable = ContextVar("variable")
 
