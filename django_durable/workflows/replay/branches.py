@@ -7,8 +7,9 @@ second call raises AsyncBodyNeeded if it could race with another task.
 from __future__ import annotations
 
 import asyncio
+import sys
 from collections.abc import Callable, Container, Coroutine, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import Context
 from dataclasses import dataclass, field
 from itertools import count
@@ -133,6 +134,10 @@ class Branches:
         """Return whether a step of this scope, or of a task that it has started, is waiting at the gate."""
         return any(scope in waiting.walk_up() for waiting in self.at_gate)
 
+    def count_cancellations(self) -> int:
+        """Return the highest number of requests to cancel one of the unfinished asyncio tasks."""
+        return max((task.cancelling() for task in self.get_unfinished()), default=0)
+
     def find_busy(self, functions: set[str] = OUTSIDE_WAITS) -> set[Branch]:
         """Return the branches whose asyncio tasks are currently awaiting one of `functions`.
 
@@ -185,6 +190,16 @@ def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:
         if compat.get_module_name(frame) == DRIVER:
             break
     return awaits
+
+
+def shield_from_anyio() -> AbstractContextManager[object]:
+    """Return a context manager in which anyio doesn't cancel the current task.
+
+    anyio cancels a task again in every iteration of the event loop, until the task has left the cancelled
+    scope. A task that has to keep waiting would therefore keep the loop busy.
+    """
+    cancel_scope = getattr(sys.modules.get("anyio"), "CancelScope", None)
+    return nullcontext() if cancel_scope is None else cancel_scope(shield=True)
 
 
 @contextmanager

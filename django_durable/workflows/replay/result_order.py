@@ -10,7 +10,7 @@ from __future__ import annotations
 import asyncio
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from contextvars import Context
 from dataclasses import dataclass, field
 from heapq import heappop, heappush
@@ -18,7 +18,7 @@ from typing import Any
 
 from django_durable.core.record_names import CURSOR, ENQUEUE, SLEEP, TIMERS
 from django_durable.runs.checkpoints import StoredCheckpoint, is_before_callbacks
-from django_durable.workflows.replay.branches import Branches
+from django_durable.workflows.replay.branches import Branches, shield_from_anyio
 from django_durable.workflows.replay.numbering import Numbering, current_task
 from django_durable.workflows.replay.timers import SKIP_AFTER, Timers
 from django_durable.workflows.replay.wake_order import WakeOrder
@@ -28,7 +28,7 @@ from django_durable.workflows.state.journal import Journal
 # After this many loop iterations, a workflow function counts as idle even if it is still busy. It may be
 # waiting for the next result in a loop around asyncio.sleep(0).
 MAX_ITERATIONS = 1000
-ITERATIONS_TO_REACT = 24  # a generous guess, for a loop that doesn't count the function's callbacks
+ITERATIONS_TO_REACT = 24  # a generous guess, for when the function's callbacks don't show that it is idle
 NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
 
 # A replayed result is ordered by its index in the history. These are the orders of other waiters.
@@ -47,6 +47,7 @@ class Waiter:
     position: int  # in the `CommitOrder`
     has_turn: bool = field(default=False, compare=False)
     has_left: bool = field(default=False, compare=False)
+    was_cancelled: bool = field(default=False, compare=False)
     _woken: asyncio.Future[None] | None = field(default=None, compare=False)
 
     async def wait(self, on_cancel: OnCancel | None) -> None:
@@ -55,11 +56,13 @@ class Waiter:
             while not self.has_turn:
                 self._woken = asyncio.get_running_loop().create_future()
                 try:
-                    await self._woken
+                    with shield_from_anyio() if self.was_cancelled else nullcontext():
+                        await self._woken
                 except asyncio.CancelledError as cancel:
                     if on_cancel is None:
                         raise
                     on_cancel(cancel)
+                    self.was_cancelled = True
         finally:
             self.has_left = True
 
@@ -79,6 +82,7 @@ class ResultOrder:
         self._undelivered = dict.fromkeys(range(len(ended)))  # in order
         self._journal = journal
         self._numbering = numbering
+        self._branches = branches
         self._waiters: list[Waiter] = []  # a heap
         self._after_replay: deque[Waiter] = deque()
         self._loading: dict[asyncio.Task[Any] | None, int] = {}  # the index that each task is replaying
@@ -201,10 +205,20 @@ class ResultOrder:
 
     def _call_if_idle(self, callback: Callable[[], None], callbacks: int, iterations: int) -> None:
         is_idle = callbacks == self.callbacks and iterations >= self._least_iterations
-        if is_idle or iterations == MAX_ITERATIONS:
+        if is_idle or self._is_endlessly_busy(iterations):
             callback()
         else:
             self.call_when_idle(callback, iterations)
+
+    def _is_endlessly_busy(self, iterations: int) -> bool:
+        """Return whether a function that was busy for this many iterations needs a result to become idle."""
+        # anyio keeps cancelling a task that waits for its own cancelled tasks, as asyncio.gather() does.
+        if (
+            iterations % ITERATIONS_TO_REACT == 0
+            and self._branches.count_cancellations() > ITERATIONS_TO_REACT
+        ):
+            return True
+        return iterations == MAX_ITERATIONS
 
     def schedule(self) -> None:
         """Deliver the next result or timer as soon as the workflow function is idle."""
@@ -220,6 +234,8 @@ class ResultOrder:
         heappush(self._waiters, waiter)
         self.schedule()
         await waiter.wait(on_cancel)
+        if waiter.was_cancelled:
+            self.callbacks += 1  # anyio may cancel the task again in the next iteration.
 
     def _drop(self, index: int) -> None:
         """Stop waiting for a recorded result that the workflow function won't receive."""

@@ -25,6 +25,7 @@ from django_durable.database.retry import remember_outage
 from django_durable.exceptions import ControlFlow, GivenUp
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.runs.writes import Receipt
+from django_durable.workflows.replay.branches import shield_from_anyio
 from django_durable.workflows.replay.result_order import OnCancel
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
 
@@ -107,11 +108,11 @@ async def in_thread_to_completion(work: Callable[[], Any], on_cancel: OnCancel) 
 async def await_uncancellable(work: Coroutine[Any, Any, R], on_cancel: OnCancel) -> R:
     """Await `work` and return its result. If cancelled in the meantime, call `on_cancel` and keep waiting."""
     task = asyncio.Task(work)  # The loop's task factory would make it a branch.
-    while not task.done():
-        try:
-            await asyncio.wait([task])
-        except asyncio.CancelledError as cancel:
-            on_cancel(cancel)
+    try:
+        await asyncio.wait([task])
+    except asyncio.CancelledError as cancel:
+        on_cancel(cancel)
+        await wait_uncancellable([task])
     return task.result()
 
 
@@ -120,16 +121,18 @@ async def wait_for_commit(receipt: Receipt, on_cancel: OnCancel) -> None:
 
     If cancelled in the meantime, call `on_cancel` and keep waiting.
     """
+    try:
+        await _create_commit_future(receipt)
+    except asyncio.CancelledError as cancel:
+        on_cancel(cancel)
+        await wait_uncancellable([_create_commit_future(receipt)])
+
+
+def _create_commit_future(receipt: Receipt) -> asyncio.Future[None]:
     loop = asyncio.get_running_loop()
-    resolver = _get_resolver(loop)
-    while True:
-        answered: asyncio.Future[None] = asyncio.Future(loop=loop)
-        receipt.then(partial(resolver.resolve, answered))
-        try:
-            await answered
-            return
-        except asyncio.CancelledError as cancel:
-            on_cancel(cancel)
+    answered: asyncio.Future[None] = asyncio.Future(loop=loop)
+    receipt.then(partial(_get_resolver(loop).resolve, answered))
+    return answered
 
 
 class FutureResolver:
@@ -189,7 +192,7 @@ _run = sync_to_async(_run_here, thread_sensitive=True)
 async def wait_uncancellable(futures: Collection[asyncio.Future[Any]]) -> None:
     """Wait until the futures are done, ignoring cancellations."""
     while not all(future.done() for future in futures):
-        with suppress(asyncio.CancelledError):
+        with suppress(asyncio.CancelledError), shield_from_anyio():
             await asyncio.wait(futures)
 
 
