@@ -194,9 +194,34 @@ def is_called_by_as_completed() -> bool:
     )
 
 
-def is_closing_generator(task: asyncio.Task[Any]) -> bool:
-    """Return whether the event loop started this task to close an abandoned async generator."""
-    return type(task.get_coro()).__name__ == "async_generator_athrow"
+def is_closing_generator(work: object) -> bool:
+    """Return whether this is the coroutine with which an event loop closes an abandoned async generator."""
+    return type(work).__name__ == "async_generator_athrow"
+
+
+class PolicyIndependentLoop(asyncio.SelectorEventLoop):
+    """An event loop that can start subprocesses under any event loop policy.
+
+    Before Python 3.14, asyncio asks the policy for a child watcher, and that of uvloop has none.
+    """
+
+    if sys.version_info < (3, 14):
+
+        async def _make_subprocess_transport(self: Any, *args: Any, **options: Any) -> Any:
+            policy = type(asyncio.get_event_loop_policy())
+            if policy.get_child_watcher is not asyncio.AbstractEventLoopPolicy.get_child_watcher:
+                return await super()._make_subprocess_transport(*args, **options)  # type: ignore[misc]
+            connected = self.create_future()
+            transport_class = asyncio.unix_events._UnixSubprocessTransport  # type: ignore[attr-defined]
+            transport = transport_class(self, *args, waiter=connected, **options)
+            watcher = asyncio.ThreadedChildWatcher()
+            watcher.add_child_handler(transport.get_pid(), self._child_watcher_callback, transport)
+            try:
+                await connected
+            except BaseException:
+                transport.close()  # This kills the process, which the watcher then reaps.
+                raise
+            return transport
 
 
 def set_sync_executor(executor: Executor) -> Token[ThreadSensitiveContext]:

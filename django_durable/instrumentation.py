@@ -127,8 +127,19 @@ def renew_sentry_transport() -> None:
     sending the first event. The parent's unsent events and its open connection would be shared too.
     """
     get_client = getattr(sys.modules.get("sentry_sdk"), "get_client", None)
-    client = None if get_client is None else get_client()
-    if client is None or client.transport is None:
+    if get_client is None:
+        return
+    try:
+        _replace_transport(get_client())
+    except Exception:  # Any release of Sentry may change these undocumented names.
+        logger.exception(
+            "Could not renew Sentry's transport in a forked process, whose events may therefore be lost. "
+            "Upgrade django_durable, or go back to an earlier release of sentry-sdk."
+        )
+
+
+def _replace_transport(client: Any) -> None:
+    if client.transport is None:
         return
     transport = sys.modules["sentry_sdk.transport"].make_transport(client.options)
     if type(transport) is type(client.transport):  # Otherwise, the project has replaced it.

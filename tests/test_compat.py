@@ -95,7 +95,7 @@ def test_tasks_that_asyncio_creates_internally_are_distinguished_from_ordinary_t
 
     def create_task(loop, work, **options):
         task = asyncio.Task(work, loop=loop, **options)
-        seen.append((compat.is_called_by_as_completed(), compat.is_closing_generator(task)))
+        seen.append((compat.is_called_by_as_completed(), compat.is_closing_generator(work)))
         return task
 
     async def generate():

@@ -16,7 +16,6 @@ from contextvars import copy_context
 from functools import partial
 from typing import Any
 
-from django_durable import compat
 from django_durable.database.schemas import check_schema, load_tenant, run_tenant
 from django_durable.exceptions import ArgumentMismatch, ContinuedAsNew, ControlFlow, DeadlinePassed, Suspended
 from django_durable.payloads import serializer
@@ -218,8 +217,8 @@ class Body:
             before = set(self.context.branches.tasks)
             traceback.clear_frames(error.__traceback__)
             await asyncio.sleep(0)  # Let the loop start the tasks that close the generators, in order.
-            new_tasks = self.context.branches.tasks.keys() - before
-            closing = set(filter(compat.is_closing_generator, new_tasks))
+            scopes = self.context.branches.tasks
+            closing = {task for task in scopes.keys() - before if scopes[task].closes_generator}
             if closing:
                 await asyncio.wait(closing)
             raise

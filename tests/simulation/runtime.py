@@ -30,7 +30,7 @@ from django.db.backends.signals import connection_created
 
 import django_durable
 from django_durable.workflows.runtime.event_loop import WorkflowLoop
-from django_durable.workflows.runtime.tasks import CountingTaskFactory
+from django_durable.workflows.runtime.tasks import create_task
 from tests.simulation.scheduler import Scheduler
 
 NOT_ENGINE = {"admin", "agents", "management", "migrations", "tasks", "templatetags", "testing"}
@@ -142,7 +142,7 @@ class EventLoop(WorkflowLoop):
 
     def __init__(self) -> None:
         asyncio.BaseEventLoop.__init__(self)
-        self.set_task_factory(CountingTaskFactory())
+        self.set_task_factory(create_task)
         self._selector = SimpleNamespace(select=lambda timeout: wait(lambda: self._ready, timeout))
 
     def close(self) -> None:

@@ -344,6 +344,7 @@ class TaskScope:
     has_called: bool = False  # whether it, or a task that it has started, has made a durable call
     line: str = ""  # the project's source line that started the task, unless its coroutine is the project's
     runs_in: asyncio.Task[Any] | None = None  # the task that it was created for, even before any call
+    closes_generator: bool = False  # whether the loop has started the task to close an async generator
     is_wait_for: bool = False  # whether `asyncio.wait_for()` has started the task
     wait_for: WaitFor | None = None  # set until it is decided whether the task of a wait_for() is a branch
     is_borrowed: bool = False  # whether `branch` belongs to the caller of that wait_for()

@@ -23,7 +23,7 @@ from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.replay.timers import describe_site
 from django_durable.workflows.runtime import guards
 from django_durable.workflows.runtime.context import function_here
-from django_durable.workflows.runtime.tasks import CountingTaskFactory
+from django_durable.workflows.runtime.tasks import CountingTaskFactory, Work, create_task
 from django_durable.workflows.runtime.threads import TrackedThreads, wait_uncancellable
 
 R = TypeVar("R")
@@ -31,19 +31,21 @@ Ts = TypeVarTuple("Ts")
 
 LONGEST_TIMER = 100 * 365 * 24 * 3600  # seconds; a longer timer stands for "never", and has no date to store
 
+_create_counted_task = CountingTaskFactory(asyncio.BaseEventLoop.create_task)
+
 
 class OwnLoopNeeded(Exception):
     """Raised if a run on the event loop of an async test has timers that only a `WorkflowLoop` can keep."""
 
 
-class WorkflowLoop(asyncio.SelectorEventLoop):
+class WorkflowLoop(compat.PolicyIndependentLoop):
     """An event loop for async workflows and their steps."""
 
     _has_ended = False
 
     def __init__(self) -> None:
         super().__init__()
-        self.set_task_factory(CountingTaskFactory())
+        self.set_task_factory(create_task)
 
     def serve(self) -> None:
         """Run the loop on this thread until `end()` is called. Then cancel its tasks, and close it."""
@@ -59,6 +61,10 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
         """Make `serve()` return. Call this only on the loop."""
         self._has_ended = True
         self.stop()
+
+    def create_task(self, coro: Work, **options: Any) -> Any:
+        # A task is identified before any factory sees it, because libraries such as Sentry install their own.
+        return _create_counted_task(self, coro, **options)
 
     def call_soon(
         self, callback: Callable[[*Ts], object], *args: *Ts, context: Context | None = None

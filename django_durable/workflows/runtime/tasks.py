@@ -10,7 +10,7 @@ import inspect
 import json
 import threading
 import time
-from collections.abc import Coroutine, Generator
+from collections.abc import Callable, Coroutine, Generator
 from contextlib import suppress
 from contextvars import Context, copy_context
 from functools import partial
@@ -62,11 +62,12 @@ class tasks_as_branches:
         self._context.branches.main[self._task] = self._scope
         self._context.branches.cancel_task = self._cancel
         self._context.branches.check_end = self._check_end
-        if not isinstance(self._before, CountingTaskFactory):
-            self._loop.set_task_factory(CountingTaskFactory(self._before))
+        if self._context.branches.is_on_other_loop and not isinstance(self._before, CountingTaskFactory):
+            self._loop.set_task_factory(CountingTaskFactory(self._before or create_task))
 
     def __exit__(self, *_: object) -> None:
-        self._loop.set_task_factory(self._before)
+        if self._context.branches.is_on_other_loop:
+            self._loop.set_task_factory(self._before)
         scope_here.reset(self._token)
         self._context.branches.main.clear()
         self._context.branches.check_end = lambda: None
@@ -120,14 +121,24 @@ class WorkflowTask(NamedHash, asyncio.Task[Any]):
         return super().cancel(msg)
 
 
+def create_task(loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> asyncio.Task[Any]:
+    """An asyncio task factory that creates a `WorkflowTask`, except in a step."""
+    if step_here.get() is not None:
+        return asyncio.Task(work, loop=loop, **options)
+    context = options.get("context")
+    scope = None if context is None else context.get(scope_here)
+    name = str(id(work)) if scope is None else scope.branch.name
+    return WorkflowTask(name, work, loop=loop, **options)
+
+
 class CountingTaskFactory:
     """An asyncio task factory that gives each task of a workflow its own sequence of durable calls.
 
-    It leaves creating the task to the loop's previous factory, if there was one.
+    It leaves creating the task to another factory, which may wrap the task's coroutine.
     """
 
-    def __init__(self, before: Any = None) -> None:
-        self.before = before
+    def __init__(self, factory: Callable[..., Any]) -> None:
+        self._factory = factory
 
     def __call__(self, loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> Any:
         if options.get("context") is None and tenants.is_installed():
@@ -136,10 +147,11 @@ class CountingTaskFactory:
         run = current_workflow()
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or run is None:
-            return self._create_task(loop, work, str(id(work)), options)
+            return self._factory(loop, work, **options)
         run.branches.may_race = True
         # Identify the task now, because tasks may reach their first calls in any order.
         own = scope.numbering.start_task(scope, compat.get_coroutine_name(work))
+        own.closes_generator = compat.is_closing_generator(work)
         may_write = run.is_async and not (run.is_dry_run or run.stop.is_ending)
         if may_write and run.numbering.check_becomes_taskless(scope):
             headers = {"headers": json.dumps({TASKLESS_HEADER: True})}
@@ -153,17 +165,13 @@ class CountingTaskFactory:
         # If tasks share a context, all but the first get a copy.
         options["context"] = context if context.get(scope_here) is scope else context.copy()
         options["context"].run(scope_here.set, own)
-        task = self._create_task(loop, work, own.branch.name, options)
+        task = self._factory(loop, work, **options)
+        if not task.done() and task.get_coro() is not work:
+            # A wrapper that is cancelled before it starts would leave the coroutine looking forgotten.
+            task.add_done_callback(lambda _: work.close(), context=Context())
         own.runs_in = task
         run.branches.started(task, own)
         return task
-
-    def _create_task(self, loop: asyncio.AbstractEventLoop, work: Work, key: str, options: Any) -> Any:
-        if self.before is not None:
-            return self.before(loop, work, **options)
-        if step_here.get() is not None:
-            return asyncio.Task(work, loop=loop, **options)
-        return WorkflowTask(key, work, loop=loop, **options)
 
 
 class IgnoreControlFlow:

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from django_durable import Status, step, workflow
+from django_durable import step, workflow
 from django_durable.exceptions import UncountedTask
 
 pytestmark = pytest.mark.django_db
@@ -37,17 +37,16 @@ async def race():
 
 
 @pytest.mark.parametrize("factory", FOREIGN)
-def test_a_run_fails_if_its_workflow_bypasses_the_packages_asyncio_task_factory(drain, factory):
+def test_a_run_replays_correctly_with_a_task_factory_that_replaces_the_previous_factory(die_once, factory):
     @workflow
     async def racing():
         asyncio.get_running_loop().set_task_factory(factory)
-        return await race()
+        got = await race()
+        die_once()
+        return got
 
-    run = racing.enqueue()
-    drain()
-    assert run.status == Status.ERROR
-    with pytest.raises(UncountedTask, match="create_task"):
-        run.result()
+    run = die_once.then_run(racing.enqueue())
+    assert run.result() == [["slow1", "slow2"], ["quick1", "quick2"]]
 
 
 def test_a_run_replays_correctly_with_a_task_factory_that_delegates_to_the_previous_factory(die_once):
