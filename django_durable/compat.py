@@ -21,7 +21,7 @@ from contextvars import Context, Token
 from itertools import dropwhile, islice, pairwise
 from pathlib import Path
 from traceback import walk_tb
-from types import FrameType
+from types import AsyncGeneratorType, FrameType, FunctionType, MethodType
 from typing import Any, NamedTuple, TypeVar
 
 from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
@@ -145,11 +145,36 @@ def find_taskless_wait_fors() -> dict[FrameType, Any]:
 
 
 def walk_awaits(task: asyncio.Task[Any]) -> Iterator[tuple[Any, FrameType]]:
-    """Yield (coroutine, frame) for each coroutine in a suspended task's chain of awaits, outermost first."""
-    coroutine: Any = task.get_coro()
-    while (frame := getattr(coroutine, "cr_frame", None)) is not None:
-        yield coroutine, frame
-        coroutine = coroutine.cr_await
+    """Yield (coroutine, frame) for each coroutine in a suspended task's chain of awaits, outermost first.
+
+    This includes async generators, such as those behind `asynccontextmanager`.
+    """
+    awaited: Any = task.get_coro()
+    while True:
+        if type(awaited).__name__ == "async_generator_asend":  # It has no attribute for its generator.
+            awaited = gc.get_referents(awaited)[0]
+        is_generator = type(awaited) is AsyncGeneratorType
+        frame = awaited.ag_frame if is_generator else getattr(awaited, "cr_frame", None)
+        if frame is None:
+            return
+        yield awaited, frame
+        awaited = awaited.ag_await if is_generator else awaited.cr_await
+
+
+def list_entered_managers(coroutine: object) -> list[object]:
+    """Return the context managers of the `async with` blocks in which a coroutine is suspended."""
+    # For each block, the coroutine's stack holds the bound method __aexit__(). Since Python 3.14, it holds
+    # the function, followed by the manager.
+    managers = []
+    for value, following in pairwise(gc.get_referents(coroutine)):
+        function, manager = (
+            (value.__func__, value.__self__) if type(value) is MethodType else (value, following)
+        )
+        if type(function) is FunctionType and function.__name__ == "__aexit__":
+            managers.append(manager)
+    # The same is true of a block that the coroutine is still entering.
+    entering = getattr(coroutine, "cr_await", None) or getattr(coroutine, "ag_await", None)
+    return managers[:-1] if getattr(entering, "__name__", "") == "__aenter__" else managers
 
 
 def get_awaited_future(task: asyncio.Task[Any]) -> object:
@@ -160,6 +185,12 @@ def list_timer_contexts(loop: asyncio.AbstractEventLoop) -> list[Context] | None
     """Return the contexts of a loop's pending timers, or None for a loop such as uvloop's that hides them."""
     timers = getattr(loop, "_scheduled", None)
     return None if timers is None else [timer._context for timer in timers if not timer.cancelled()]
+
+
+def list_callback_owners(loop: asyncio.AbstractEventLoop) -> list[object]:
+    """Return the objects whose methods the loop has yet to call. A loop such as uvloop's hides them."""
+    handles = [*getattr(loop, "_scheduled", ()), *getattr(loop, "_ready", ())]
+    return [handle._callback.__self__ for handle in handles if type(handle._callback) is MethodType]
 
 
 def find_asyncio_caller(frame: FrameType | None) -> tuple[str, FrameType | None]:

@@ -53,5 +53,7 @@ EXCUSED_HEADER = "excused"
 BEGUN_HEADER = "begun"
 # Written when the code inside an asyncio.wait_for() starts a task, if wait_for() has no task of its own
 TASKLESS_HEADER = "taskless_wait_for"
+# Written by `workflows.runtime.lock_waits`: where a run was suspended behind a lock, and for how long
+LOCK_WAIT_HEADER = "lock_wait"
 
 SHIFTED_HEADER = "shifted"  # written by `testing.shift()`: the seconds by which it has moved the run's times

@@ -54,6 +54,7 @@ from django_durable.workflows.runtime.context import WorkflowContext, running_wo
 from django_durable.workflows.runtime.driver import drive
 from django_durable.workflows.runtime.guards import has_long_history, warn_about_long_replay, warn_once
 from django_durable.workflows.runtime.hooks import is_draining
+from django_durable.workflows.runtime.lock_waits import schedule_wake
 from django_durable.workflows.steps.limits import get_waiting_calls, recheck_limits
 from django_durable.workflows.steps.recovery import wait_to_repeat
 
@@ -154,6 +155,8 @@ def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_i
 def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outcome | None:
     """Return the `Waiting` outcome that suspends the run, or None if what it waits for has happened."""
     wait = _add_timers(context, suspended.wait) if context.is_async else suspended.wait
+    if context.is_async and context.branches.has_lock_waits:
+        wait = Wait.joined([wait, schedule_wake(context)])
     if has_long_history(context):  # The run has replayed it, and will have to do so again.
         warn_about_long_replay(context)
     mark_suspended(context, suspended.wait)

@@ -14,7 +14,7 @@ from contextvars import Context
 from dataclasses import dataclass, field
 from itertools import count
 from types import FrameType
-from typing import Any
+from typing import Any, NamedTuple
 from zlib import crc32
 
 from django_durable import compat
@@ -33,6 +33,7 @@ LOCK_WAITS = {"Lock.acquire", "Semaphore.acquire"}
 # These waits can end without a durable call.
 OUTSIDE_WAITS = THREAD_WAITS | LOCK_WAITS | {"sleep"}
 TASK_WAITS = {"asyncio.locks", "asyncio.queues", "asyncio.tasks", "asyncio.taskgroups"}  # modules
+LOCK_METHODS = {"__aenter__", "acquire", "acquire_on_behalf_of"}
 
 
 class NamedHash:
@@ -53,6 +54,18 @@ class OrderedFuture(NamedHash, asyncio.Future[Any]):
     """A future that a workflow function has created, for example with `asyncio.shield()`."""
 
 
+class LockWait(NamedTuple):
+    """An asyncio task's wait for a lock, a semaphore or a rate limiter, outside any durable call."""
+
+    frames: list[FrameType]  # innermost first
+    locks: list[object]  # There are several if one wraps another.
+
+    @property
+    def is_standard(self) -> bool:
+        """Whether the lock is one of asyncio's or anyio's, which only another task can release."""
+        return compat.get_module_name(self.frames[0]).startswith(("asyncio.locks", "anyio."))
+
+
 @dataclass(slots=True, weakref_slot=True)
 class Branches:
     """Tracks the asyncio tasks of an async workflow, and what their durable calls are waiting for."""
@@ -69,6 +82,7 @@ class Branches:
     leaves: asyncio.Event = field(default_factory=asyncio.Event)
     left_for: Wait | None = None
     has_other_timers: bool = False  # whether timers were pending at that point on an async test's loop
+    has_lock_waits: bool = False  # whether tasks were waiting for locks at that point in a worker
     at_gate: list[TaskScope] = field(default_factory=list)  # the scopes whose steps may not begin yet
     has_cancelled_task: bool = False
     # For each task whose cancellation came too late for its last call, the error and the number of requests
@@ -125,7 +139,7 @@ class Branches:
         for task, scope in self.get_unfinished().items():
             for _, frame in list_awaits(task)[-1:]:
                 takes_part = scope.has_called or task in self.main or task in timed
-                needs_lock = frame.f_code.co_qualname in LOCK_WAITS
+                needs_lock = _find_lock_wait(task, LOCK_METHODS) is not None
                 if (takes_part or needs_lock) and compat.get_module_name(frame) != DRIVER:
                     bystanders.append(task)
         return bystanders
@@ -133,6 +147,17 @@ class Branches:
     def is_at_gate_within(self, scope: TaskScope) -> bool:
         """Return whether a step of this scope, or of a task that it has started, is waiting at the gate."""
         return any(scope in waiting.walk_up() for waiting in self.at_gate)
+
+    def list_lock_waits(self, methods: set[str] = LOCK_METHODS) -> list[LockWait]:
+        return [wait for task in self.get_unfinished() if (wait := _find_lock_wait(task, methods))]
+
+    def is_rate_limited(self) -> bool:
+        """Return whether a task is waiting for a limiter that has set a timer to let it continue."""
+        waits = self.list_lock_waits(LOCK_METHODS | {"wait"})
+        limiters = {id(lock) for wait in waits if not wait.is_standard for lock in wait.locks}
+        if not limiters:
+            return False
+        return any(id(owner) in limiters for owner in compat.list_callback_owners(asyncio.get_running_loop()))
 
     def count_cancellations(self) -> int:
         """Return the highest number of requests to cancel one of the unfinished asyncio tasks."""
@@ -178,8 +203,21 @@ def _is_wakeable(task: asyncio.Task[Any], *, has_timer: bool) -> bool:
     modules = [compat.get_module_name(frame) for _, frame in list_awaits(task)]
     if not modules or modules[-1] == DRIVER:
         return False
-    is_future = type(compat.get_awaited_future(task)) in (asyncio.Future, OrderedFuture)
-    return has_timer or (is_future and modules[-1] not in TASK_WAITS)
+    return has_timer or (_awaits_plain_future(task) and modules[-1] not in TASK_WAITS)
+
+
+def _awaits_plain_future(task: asyncio.Task[Any]) -> bool:
+    return type(compat.get_awaited_future(task)) in (asyncio.Future, OrderedFuture)
+
+
+def _find_lock_wait(task: asyncio.Task[Any], methods: set[str]) -> LockWait | None:
+    """Describe what the task is waiting for, if it is inside a method with one of these names."""
+    frames = [frame for _, frame in reversed(list_awaits(task))]
+    if not frames or compat.get_module_name(frames[0]) == DRIVER or not _awaits_plain_future(task):
+        return None
+    calls = [frame for frame in frames if frame.f_code.co_name in methods and "self" in frame.f_locals]
+    locks = [frame.f_locals["self"] for frame in calls if compat.get_module_name(frame) != "contextlib"]
+    return LockWait(frames, locks) if locks else None
 
 
 def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:

@@ -1,7 +1,7 @@
 """Warns about mistakes in a workflow function that make it unsafe or slow to replay.
 
 * Making a durable call, such as calling a step, from another thread.
-* Querying the database, or waiting for the network or a thread, outside a step.
+* Querying the database, or waiting for the network, a thread or a limiter, outside a step.
 * Calling a step for each row of a query in a task.
 * Never awaiting an async durable call.
 * Passing different arguments to a call during a replay.
@@ -37,7 +37,7 @@ from django_durable.registry import workflows
 from django_durable.runs.begun_steps import FIRST_ATTEMPT_MARK
 from django_durable.runs.writes import Change, Evidence
 from django_durable.workflows.instances.tracking import note_statement
-from django_durable.workflows.replay.branches import list_awaits
+from django_durable.workflows.replay.branches import LockWait, list_awaits
 from django_durable.workflows.replay.numbering import current_task, scope_here
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
@@ -83,6 +83,11 @@ WAITS_AGAIN = (
     "Run %s %s waits for the network, a process or a thread outside of a step (%s). That is repeated after "
     "every wait, crash or retry, and if its result or its timing has changed, steps get the recorded results "
     "of other calls. Move it into a step."
+)
+LEFT_AT_LIMITER = (
+    "Run %s %s is being suspended while it waits for a limiter outside of a step (%s). It will try again, "
+    "but each replay has to pass the limiter from the start, and may get no further. Use the limiter inside "
+    "the step."
 )
 NEVER_AWAITED = (
     "Run %s %s never awaited a call (%s), so %s had no effect. In an async workflow, add await. In a "
@@ -297,6 +302,14 @@ def warn_about_input() -> None:
     frames += [frame for task in tasks for _, frame in reversed(list_awaits(task))]
     line = find_project_line(frames)
     _warn_about_line(context, "wait_in_body", WAITS_AGAIN, line or UNKNOWN_LINE)
+
+
+def warn_about_limiters(context: WorkflowContext, waits: Iterable[LockWait]) -> None:
+    """Warn about the tasks that are still waiting for a custom limiter when their run is suspended."""
+    for wait in waits:
+        if not wait.is_standard:
+            line = find_project_line(wait.frames) or UNKNOWN_LINE
+            _warn_about_line(context, "limiter_in_body", LEFT_AT_LIMITER, line)
 
 
 def _get_replayed_function() -> WorkflowContext | None:

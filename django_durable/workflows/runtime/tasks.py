@@ -25,7 +25,7 @@ from django_durable.exceptions import DeadlinePassed, GivenUp, Superseded, Suspe
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.branches import CHECK_INTERVAL, THREAD_WAITS, Branches, NamedHash
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
-from django_durable.workflows.runtime import gate, guards
+from django_durable.workflows.runtime import gate, guards, lock_waits
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -238,7 +238,13 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
     # A task that is waiting for a thread may yet make more durable calls. The next poll decides again.
     if context.activity.thread_calls or branches.find_busy(THREAD_WAITS) or _has_timer_soon(context):
         return
-    if context.history:
+    # Outside a worker, no other run executes on the same loop, so none can release a lock.
+    blocked = branches.list_lock_waits() if context.host.in_worker else []
+    shared = lock_waits.list_shared(branches, blocked)
+    if lock_waits.should_stay(context, shared):
+        return
+    branches.has_lock_waits = bool(blocked)
+    if context.history and not shared:  # Otherwise, the replay may have yet to reach some of its tasks.
         context.fit.check_branches()
     guards.warn_about_unawaited_calls(context, has_ended=False)
     timers = context.deliveries.timers
@@ -248,6 +254,7 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
         waits = [*waits, gate.build_wait(context, awaited)] if timers.pending else waits
     else:
         timers.note_suspension()
+        guards.warn_about_limiters(context, shared)
     if context.branches.is_on_other_loop:
         found = compat.list_timer_contexts(asyncio.get_running_loop())
         branches.has_other_timers = found is None or any(each.get(function_here) is context for each in found)

@@ -1,0 +1,66 @@
+"""Keeps a run going while one of its asyncio tasks waits for a lock, a semaphore or a rate limiter.
+
+Other runs may share the lock, so the task may be able to continue before any durable call has ended. Nothing
+tells a suspended run about that. The run therefore stays in its worker for a while, and is then woken at
+doubling intervals.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from datetime import UTC, datetime
+
+from django_durable import compat
+from django_durable.core.header_keys import LOCK_WAIT_HEADER
+from django_durable.core.run import Wait
+from django_durable.runs.writes import Change
+from django_durable.workflows.replay.branches import Branches, LockWait, list_awaits
+from django_durable.workflows.runtime.context import WorkflowContext
+
+LOCK_WAIT = 10.0  # seconds for which the run stays after its last result, and until it is first woken
+
+
+def should_stay(context: WorkflowContext, shared: list[LockWait]) -> bool:
+    """Return whether to put off the suspension of a run whose durable calls are all waiting.
+
+    `shared` is the result of `list_shared()`.
+    """
+    if context.is_dry_run or context.get_gate_wait():
+        return False
+    # A replay takes the limiter's tokens again, so it would get no further than this execution.
+    if context.branches.is_rate_limited():
+        return True
+    return bool(shared) and time.monotonic() - context.deliveries.timers.last_result_at < LOCK_WAIT
+
+
+def list_shared(branches: Branches, waits: list[LockWait]) -> list[LockWait]:
+    """Return the waits for the locks that no task of this run is known to hold."""
+    if not waits:
+        return []
+    held = {
+        id(manager)
+        for task in branches.get_unfinished()
+        for coroutine, _ in list_awaits(task)
+        for manager in compat.list_entered_managers(coroutine)
+    }
+    return [wait for wait in waits if not wait.is_standard or held.isdisjoint(map(id, wait.locks))]
+
+
+def schedule_wake(context: WorkflowContext) -> Wait:
+    """Return a wait that ends when the run should try its locks again.
+
+    The interval doubles for as long as the run is suspended at the same position.
+    """
+    run = context.run
+    journal = context.journal
+    now = journal.estimate_time()
+    position = [run.id, run.restarts, len(journal.history), journal.calls]
+    last = json.loads(run.headers).get(LOCK_WAIT_HEADER)
+    has_moved = last is None or last["position"] != position
+    if has_moved or last["until"] <= now:  # Otherwise, something else has woken the run.
+        seconds = LOCK_WAIT if has_moved else 2 * last["seconds"]
+        last = {"position": position, "seconds": seconds, "until": now + seconds}
+        headers = json.dumps({LOCK_WAIT_HEADER: last})
+        journal.commit(Change(run.fence, "update_added_headers", {"headers": headers}))
+    return Wait(until=datetime.fromtimestamp(last["until"], UTC), purpose="a lock or a limiter")
