@@ -44,7 +44,11 @@ from django_durable.workflows.runtime.context import (
     function_here,
     required,
 )
-from django_durable.workflows.runtime.guards import expect_await, warn_if_thread_of_body
+from django_durable.workflows.runtime.guards import (
+    expect_await,
+    warn_about_retry_limit,
+    warn_if_thread_of_body,
+)
 from django_durable.workflows.runtime.hooks import observers
 from django_durable.workflows.runtime.threads import (
     await_uncancellable,
@@ -95,6 +99,8 @@ def _perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool, ins
         warn_if_thread_of_body()
         if observers:
             begin = partial(_begin_with_hooks, call, begin)
+    else:
+        warn_about_retry_limit(context)
     is_awaited = is_async or wants_coroutine.get()
     if context is not None and context.is_async:
         if not is_awaited:

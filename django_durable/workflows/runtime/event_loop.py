@@ -87,9 +87,12 @@ class WorkflowLoop(compat.PolicyIndependentLoop):
             return super().call_at(when, callback, *args, context=context)
         function, caller = compat.find_asyncio_caller(inspect.currentframe())
         # A library that calls this method itself, as anyio does, compares the deadline with the clock again.
-        is_own_deadline = not function and caller is not None and not guards.is_own_code(caller)
-        if is_own_deadline or when - self.time() > LONGEST_TIMER:
+        if not function and caller is not None and not guards.is_own_code(caller):
+            guards.warn_about_deadline(run, caller)
             return super().call_at(when, callback, *args, context=context)
+        if when - self.time() > LONGEST_TIMER:
+            return super().call_at(when, callback, *args, context=context)
+        guards.warn_about_retry_limit(run)
         context = copy_context() if context is None else context
         site = describe_site(function, caller)
         return run.deliveries.timers.start(scope, site, when, partial(callback, *args), context)

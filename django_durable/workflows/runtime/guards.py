@@ -3,6 +3,7 @@
 * Making a durable call, such as calling a step, from another thread.
 * Querying the database, or waiting for the network, a thread or a limiter, outside a step.
 * Calling a step for each row of a query in a task.
+* Using the time limit of a library such as tenacity or anyio.
 * Never awaiting an async durable call.
 * Passing different arguments to a call during a replay.
 * Recording a very long history instead of calling `continue_as_new()`.
@@ -39,6 +40,7 @@ from django_durable.runs.writes import Change, Evidence
 from django_durable.workflows.instances.tracking import note_statement
 from django_durable.workflows.replay.branches import LockWait, list_awaits
 from django_durable.workflows.replay.numbering import current_task, scope_here
+from django_durable.workflows.runtime import time_limits
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_workflow,
@@ -88,6 +90,11 @@ LEFT_AT_LIMITER = (
     "Run %s %s is being suspended while it waits for a limiter outside of a step (%s). It will try again, "
     "but each replay has to pass the limiter from the start, and may get no further. Use the limiter inside "
     "the step."
+)
+READS_CLOCK = (
+    "Run %s %s uses a library's time limit outside of a step (%s): %s. That limit starts over after every "
+    "wait, crash or retry, so a replay can take another path. Use asyncio.timeout() in an async workflow, or "
+    "limit the number of attempts, for example with the step's max_attempts."
 )
 NEVER_AWAITED = (
     "Run %s %s never awaited a call (%s), so %s had no effect. In an async workflow, add await. In a "
@@ -312,12 +319,53 @@ def warn_about_limiters(context: WorkflowContext, waits: Iterable[LockWait]) -> 
             _warn_about_line(context, "limiter_in_body", LEFT_AT_LIMITER, line)
 
 
+def warn_about_retry_limit(context: WorkflowContext) -> None:
+    """Warn if the workflow function is inside a library's retry loop that has a time limit."""
+    if not time_limits.has_retry_library() or not _may_be_replayed(context):
+        return
+    for frame in compat.walk_stack(inspect.currentframe()):
+        if frame.f_globals.get("__name__") == CALLER_OF_BODIES:
+            return
+        if limit := time_limits.find_retry_limit(frame):
+            _warn_about_line(
+                context, "time_limit_in_body", READS_CLOCK, _find_calling_line(context, frame), limit
+            )
+            return
+
+
+def _find_calling_line(context: WorkflowContext, frame: FrameType) -> str:
+    """Return the line of the workflow that has called a library's frame, or has started its asyncio task."""
+    for caller in compat.walk_stack(frame):
+        if compat.get_module_name(caller) in (CALLER_OF_BODIES, "asyncio.events"):
+            break
+        if is_own_code(caller):
+            return find_project_line([caller])
+    scope = scope_here.get()
+    if scope is not None and scope.line:
+        return scope.line
+    # The library has decorated the workflow function itself.
+    code = getattr(inspect.unwrap(workflows.get(context.run.name).function), "__code__", None)
+    return UNKNOWN_LINE if code is None else f"{code.co_filename}:{code.co_firstlineno}"
+
+
+def warn_about_deadline(context: WorkflowContext, caller: FrameType) -> None:
+    """Warn if `caller` is starting the timer for an anyio deadline that the project's code has set."""
+    setter = time_limits.find_deadline_setter(caller)
+    if setter is not None and is_own_code(setter) and _may_be_replayed(context):
+        line = find_project_line([setter])
+        _warn_about_line(context, "time_limit_in_body", READS_CLOCK, line, "a deadline of anyio")
+
+
+def _may_be_replayed(context: WorkflowContext) -> bool:
+    return context.task is None or context.task.may_be_suspended
+
+
 def _get_replayed_function() -> WorkflowContext | None:
     """Return the run if the caller is its async function, unless that is a task that can't be suspended."""
     context = function_here.get()
     if context is None or context.stop.is_ending:
         return None
-    return context if context.task is None or context.task.may_be_suspended else None
+    return context if _may_be_replayed(context) else None
 
 
 def expect_await(context: WorkflowContext, title: str, coroutine: C) -> C:
