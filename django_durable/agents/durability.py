@@ -31,6 +31,7 @@ from django_durable.agents.operations import (
     new_run_id,
     run_as_step,
 )
+from django_durable.agents.tenants import carry_tenant_to_threads
 from django_durable.agents.usage import ProviderLimit, save_usage, track_usage
 from django_durable.exceptions import (
     DeadlinePassed,
@@ -110,11 +111,15 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
     async def wrap_run(self, ctx: RunContext[AgentDepsT], *, handler: Any) -> Any:
         """Run the agent. In a workflow, also save its token usage when it stops."""
         if self.agent is None or (workflow := current_workflow()) is None:
-            return await super().wrap_run(ctx, handler=handler)
+            with carry_tenant_to_threads():  # The agent may be running inside a step.
+                return await super().wrap_run(ctx, handler=handler)
         track_usage(workflow, ctx.usage)
         try:
             # Tools run concurrently, but emit their events in call order, so a replay sees the same order.
-            with self.agent.parallel_tool_call_execution_mode("parallel_ordered_events"):
+            with (
+                self.agent.parallel_tool_call_execution_mode("parallel_ordered_events"),
+                carry_tenant_to_threads(),
+            ):
                 return await super().wrap_run(ctx, handler=handler)
         finally:
             await save_usage(ctx.usage, has_ended=True)

@@ -30,6 +30,7 @@ from pydantic_ai.exceptions import (
 )
 
 from django_durable import keyed, step, step_context
+from django_durable.agents.tenants import carry_tenant_to_threads
 from django_durable.agents.usage import record_tool_usage
 from django_durable.core.validators import MAX_BYTES
 from django_durable.exceptions import StepRetriesExhausted
@@ -121,7 +122,8 @@ def _build_step(name: str, options: StepOptions) -> Callable[[AgentOperation], A
         timeout=options.timeout,
     )
     async def run(operation: AgentOperation) -> Any:
-        return await operation()
+        with carry_tenant_to_threads():  # Another capability may have replaced the executor.
+            return await operation()
 
     return run
 
