@@ -5,6 +5,8 @@ from __future__ import annotations
 import subprocess
 import sys
 
+import pytest
+
 PROGRAM = """
 import sys
 sys.modules["pydantic_ai"] = None
@@ -31,3 +33,16 @@ import django_durable.agents
     assert done.stderr.splitlines()[-1].startswith(
         "ImportError: django_durable.agents requires pydantic-ai 2."
     )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name", ["_run_context.get_current_run_context", "durable_exec.BaseDurabilityCapability._patched"]
+)
+def test_the_import_error_names_a_missing_private_name(name):
+    program = f"import pydantic_ai.durable_exec; del pydantic_ai.{name}; import django_durable.agents"
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
+    error = done.stderr.splitlines()[-1]
+    assert error.startswith("ImportError")
+    assert name.rpartition(".")[2] in error
+    assert "pip install" in error
