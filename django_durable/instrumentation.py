@@ -12,6 +12,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from functools import cache
 from typing import Any
 
 FLUSH_TIMEOUT = 2  # seconds
@@ -131,11 +132,17 @@ def renew_sentry_transport() -> None:
         return
     try:
         _replace_transport(get_client())
-    except Exception:  # Any release of Sentry may change these undocumented names.
-        logger.exception(
-            "Could not renew Sentry's transport in a forked process, whose events may therefore be lost. "
-            "Upgrade django_durable, or go back to an earlier release of sentry-sdk."
-        )
+    except Exception as error:  # Any release of Sentry may change these undocumented names.
+        _warn_about_sentry(repr(error))
+
+
+@cache  # Further forks inherit the cache, so there is no warning for each isolated task.
+def _warn_about_sentry(error: str) -> None:
+    logger.warning(
+        "Could not renew Sentry's transport in a forked process (%s), so its events may be lost. "
+        "Upgrade django_durable, or go back to an earlier release of sentry-sdk.",
+        error,
+    )
 
 
 def _replace_transport(client: Any) -> None:

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import asynccontextmanager, closing
 from contextvars import Context, ContextVar
 from io import StringIO
 
@@ -141,6 +141,47 @@ def test_the_await_chain_of_an_asyncio_task_ends_at_the_future_that_it_waits_for
         return [frame.f_code.co_name for _, frame in compat.walk_awaits(task)]
 
     assert asyncio.run(main()) == ["waiting", "wait"]
+
+
+def test_the_await_chain_leads_through_an_async_generator():
+    @asynccontextmanager
+    async def reserve():
+        await asyncio.Event().wait()
+        yield
+
+    async def main():
+        task = asyncio.create_task(reserve().__aenter__())
+        await asyncio.sleep(0)
+        return [frame.f_code.co_name for _, frame in compat.walk_awaits(task)]
+
+    assert asyncio.run(main()) == ["__aenter__", "reserve", "wait"]
+
+
+@pytest.mark.parametrize("permits", [0, 1])
+def test_only_the_context_managers_that_a_coroutine_has_entered_are_listed(permits):
+    async def hold(first, second, unused):
+        async with first, second:
+            await asyncio.Event().wait()
+
+    async def main():
+        locks = [asyncio.Lock(), asyncio.Semaphore(permits), asyncio.Lock()]
+        task = asyncio.create_task(hold(*locks))
+        await asyncio.sleep(0)
+        assert compat.list_entered_managers(task.get_coro()) == locks[: 1 + permits]
+
+    asyncio.run(main())
+
+
+def test_the_owners_of_pending_callbacks_are_found():
+    async def main():
+        loop = asyncio.get_running_loop()
+        later, soon, never = asyncio.Event(), asyncio.Event(), asyncio.Event()
+        loop.call_later(60, later.set)
+        loop.call_soon(soon.set)
+        loop.call_later(60, never.set).cancel()
+        assert compat.list_callback_owners(loop) == [later, soon]
+
+    asyncio.run(main())
 
 
 def test_the_contexts_of_pending_timers_are_found():

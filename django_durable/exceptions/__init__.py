@@ -483,15 +483,14 @@ class UnorderedTask(DurableError, RuntimeError):
 class UncountedTask(DurableError, RuntimeError):
     """A step or another recorded function was called in an asyncio task that a replay couldn't identify.
 
-    This happens if the task was created by `asyncio.Task()` or a custom task factory, bypassing the factory
-    with which this package tracks a workflow's tasks.
+    This happens if the task was created by `asyncio.Task()`, which bypasses the event loop's `create_task()`.
     """
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"run {workflow_id!r} made a durable call in a task that was created by asyncio.Task() or "
-            "by another task factory, so a replay cannot identify the call. Use asyncio.create_task(), "
-            "gather() or a TaskGroup. A custom task factory must call the factory that it replaces."
+            f"run {workflow_id!r} made a durable call in a task that was created by asyncio.Task(), so a "
+            "replay cannot identify the call. Use asyncio.create_task(), gather() or a TaskGroup. Under "
+            "adrain(), a custom task factory must also call the factory that it replaces."
         )
         self.workflow_id = workflow_id
 

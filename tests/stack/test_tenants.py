@@ -447,3 +447,55 @@ worker()
 report(run.result(timeout=0))
 """
     assert run(shop, source) == {schema: schema for schema in SCHEMAS}
+
+
+AGENTS = """
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+from pydantic_ai import Agent
+from pydantic_ai.capabilities import UseThreadExecutor
+from pydantic_ai.models.test import TestModel
+
+from django_durable import step, workflow
+from django_durable.agents import DjangoDurability
+
+def read_note() -> list[str]:
+    return [Note.objects.get().text, threading.current_thread().name[:5]]
+
+own = UseThreadExecutor(ThreadPoolExecutor(1, "tools"))
+agents = [
+    Agent(TestModel(), name=f"reader{number}", tools=[read_note], capabilities=capabilities)
+    for number, capabilities in enumerate(
+        [[DjangoDurability()], [own, DjangoDurability()], [DjangoDurability(), own]]
+    )
+]
+
+async def ask(agent):
+    return json.loads((await agent.run("Read the note.")).output)["read_note"]
+
+@step(name="ask_in_step")
+async def ask_in_step():
+    return await ask(agents[0])
+
+@workflow(name="ask_all")
+async def ask_all():
+    return [await ask_in_step(), *[await ask(agent) for agent in agents]]
+"""
+
+
+@pytest.mark.parametrize("execute", ["worker", "drain"])
+def test_the_sync_tools_of_an_agent_use_the_schema_of_its_run(shop, execute):
+    source = f"""
+def worker():  # Only this process has the agents, because importing pydantic-ai would slow every other test.
+    call_command("run_queues", "--burst")
+
+runs = []
+for schema in {SCHEMAS}:
+    with schema_context(schema):
+        runs.append(ask_all.enqueue())
+{execute}()
+report([run.result(timeout=0) for run in runs])
+"""
+    threads = ["AnyIO", "AnyIO", "tools", "tools"]
+    assert run(shop, AGENTS + source) == [[[schema, thread] for thread in threads] for schema in SCHEMAS]

@@ -59,11 +59,7 @@ class LockWait(NamedTuple):
 
     frames: list[FrameType]  # innermost first
     locks: list[object]  # There are several if one wraps another.
-
-    @property
-    def is_standard(self) -> bool:
-        """Whether the lock is one of asyncio's or anyio's, which only another task can release."""
-        return compat.get_module_name(self.frames[0]).startswith(("asyncio.locks", "anyio."))
+    is_standard: bool  # whether they are all asyncio's or anyio's, which only another task can release
 
 
 @dataclass(slots=True, weakref_slot=True)
@@ -215,9 +211,14 @@ def _find_lock_wait(task: asyncio.Task[Any], methods: set[str]) -> LockWait | No
     frames = [frame for _, frame in reversed(list_awaits(task))]
     if not frames or compat.get_module_name(frames[0]) == DRIVER or not _awaits_plain_future(task):
         return None
-    calls = [frame for frame in frames if frame.f_code.co_name in methods and "self" in frame.f_locals]
-    locks = [frame.f_locals["self"] for frame in calls if compat.get_module_name(frame) != "contextlib"]
-    return LockWait(frames, locks) if locks else None
+    locks = []
+    is_standard = True
+    for frame in frames:
+        module = compat.get_module_name(frame)
+        if frame.f_code.co_name in methods and module != "contextlib" and "self" in frame.f_locals:
+            locks.append(frame.f_locals["self"])
+            is_standard &= module.startswith(("asyncio.", "anyio."))
+    return LockWait(frames, locks, is_standard) if locks else None
 
 
 def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:

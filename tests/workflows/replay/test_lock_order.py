@@ -7,9 +7,9 @@ from datetime import timedelta
 
 import pytest
 
-from django_durable import Status, asleep, step, workflow
+from django_durable import Status, arecv, asleep, step, workflow
+from django_durable.testing import advance, freeze
 from django_durable.testing import drain as drain_all
-from django_durable.testing import freeze
 
 pytestmark = pytest.mark.django_db
 seen: list[list[str]] = []
@@ -78,3 +78,22 @@ def test_tasks_acquire_an_asyncio_lock_in_the_same_order_when_replayed_after_a_s
         drain_all()
     assert run.status == Status.SUCCESS, run.record.error
     assert run.result() == "a, b"
+
+
+def test_a_test_neither_waits_nor_wakes_for_a_lock_of_the_run_itself(monkeypatch):
+    monkeypatch.setattr("django_durable.workflows.runtime.lock_waits.LOCK_WAIT", 3600)
+
+    @workflow
+    async def ask_in_turn():
+        lock = asyncio.Lock()
+
+        async def ask(name):
+            await lock.acquire()
+            await arecv(name)
+            lock.release()
+
+        await asyncio.gather(ask("buyer"), ask("seller"))
+
+    run = ask_in_turn.enqueue()
+    assert advance(timedelta(days=1)) == 1
+    assert run.status == Status.WAITING
