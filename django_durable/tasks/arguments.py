@@ -7,8 +7,11 @@ reject, such as UUIDs, are passed to the serializer unchanged.
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
+
+from django.utils.datastructures import MultiValueDict
 
 from django_durable.exceptions import NotSerializable
 from django_durable.payloads import serializer
@@ -17,6 +20,12 @@ from django_durable.payloads.values import MAX_VALUES, ROOT, SCALARS, TOO_MANY
 from django_durable.tasks.contract import AnyTask, normalize_json
 
 TOO_DEEP = "it is nested too deeply, or it contains itself"
+DROPPED_VALUES = (
+    "A %s in %s has several values for a key, but only the last one is kept. To keep them all, pass "
+    "dict(data.lists()) instead."
+)
+
+logger = logging.getLogger("django_durable.tasks")
 
 
 class TaskCall(NamedTuple):
@@ -101,6 +110,7 @@ class _Normalizer:
         elif len(value) > MAX_VALUES:
             raise NotSerializable(self.where, ROOT, type(value).__name__, TOO_MANY)
         elif isinstance(value, Mapping):
+            self._warn_about_dropped_values(value)
             converted = {}
             for key, item in value.items():
                 converted[self._convert(key)] = self._convert(item)
@@ -110,3 +120,7 @@ class _Normalizer:
                 converted.append(self._convert(item))
         self._converted[id(value)] = value, converted
         return converted
+
+    def _warn_about_dropped_values(self, mapping: Mapping[Any, Any]) -> None:
+        if isinstance(mapping, MultiValueDict) and any(len(values) > 1 for _, values in mapping.lists()):
+            logger.warning(DROPPED_VALUES, type(mapping).__name__, self.where)
