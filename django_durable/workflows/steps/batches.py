@@ -228,6 +228,8 @@ class BatchCall(RecordedStepCall):
     On success, it saves `cursor`, the position after this batch, instead of the step's result.
     """
 
+    is_whole_call = False
+
     def __init__(self, loop: BatchLoop, keys: list[Any], cursor: Cursor) -> None:
         step, args, kwargs = loop.bound
         if step.lacks_idempotency_key((*args, None), kwargs):
