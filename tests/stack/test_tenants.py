@@ -499,3 +499,25 @@ report([run.result(timeout=0) for run in runs])
 """
     threads = ["AnyIO", "AnyIO", "tools", "tools"]
     assert run(shop, AGENTS + source) == [[[schema, thread] for thread in threads] for schema in SCHEMAS]
+
+
+def test_a_step_can_read_the_key_of_a_tenant_that_it_has_activated(shop):
+    source = """
+from django_tenants.utils import tenant_context
+from app.models import Client
+
+@step
+def visit(client):
+    with tenant_context(client):
+        return client.pk is not None, read()
+
+@workflow(name="visit_blue")
+def visit_blue():
+    return visit(Client.objects.get(schema_name="blue"))
+
+with schema_context("red"):
+    handle = visit_blue.enqueue()
+drain()
+report(handle.result())
+"""
+    assert run(shop, source) == [True, "blue"]
