@@ -12,6 +12,7 @@ import time
 from collections.abc import Awaitable, Callable
 from copy import copy
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any
 from weakref import WeakKeyDictionary
 
@@ -85,9 +86,15 @@ async def save_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
     if workflow is None or workflow.is_dry_run:
         return
     used = track_usage(workflow, usage)
-    if has_ended or time.monotonic() - used.written_at >= PAUSE:
-        used.written_at = time.monotonic()
-        await in_thread(lambda: _write(workflow, used.as_json()))
+    if not has_ended and time.monotonic() - used.written_at < PAUSE:
+        return
+    used.written_at = time.monotonic()
+    write = in_thread(partial(_write, workflow, used.as_json()))
+    if workflow.is_async and workflow.branches.variables is not None:
+        # If the function waited for this unrecorded write, a timeout could beat it only in the replay.
+        workflow.branches.start_background(write)
+    else:
+        await write
 
 
 async def record_tool_usage(call_tool: Callable[[Any], Awaitable[Any]], params: Any) -> Any:

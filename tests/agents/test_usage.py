@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import threading
 from decimal import Decimal
 
 import pytest
+from django.db import connection
 
 pytest.importorskip("pydantic_ai")
 
 from pydantic_ai import Agent
 from pydantic_ai.messages import ModelResponse, TextPart
 from pydantic_ai.models.function import FunctionModel
+from pydantic_ai.models.test import TestModel
 from pydantic_ai.usage import RequestUsage, RunUsage
 
 from django_durable import asleep, continue_as_new, workflow
@@ -43,3 +46,26 @@ def test_token_usage_is_summed_across_continue_as_new(carries_usage):
     assert run.status == "SUCCESS"
     used = {"requests": 3, "tool_calls": 0, "input_tokens": 300, "output_tokens": 30, "cost": 0.75}
     assert run.record.attributes == {"usage": used}
+
+
+def test_the_workflow_function_does_not_wait_for_the_usage_to_be_saved():
+    """If it did, a timeout that came during that write could win in the replay only."""
+    agent = Agent(TestModel(), name="prompt", capabilities=[DjangoDurability()])
+    has_continued = threading.Event()
+
+    def delay_usage(execute, sql, *args):
+        if "'usage'" in str(sql):
+            delayed.append(has_continued.wait(30))
+        return execute(sql, *args)
+
+    @workflow
+    async def ask():
+        await agent.run("Hello.")
+        has_continued.set()
+
+    delayed = []
+    run = ask.enqueue()
+    with connection.execute_wrapper(delay_usage):
+        drain()
+    assert delayed == [True]
+    assert run.record.attributes["usage"]["requests"] == 1
