@@ -111,16 +111,14 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
     async def wrap_run(self, ctx: RunContext[AgentDepsT], *, handler: Any) -> Any:
         """Run the agent. In a workflow, also save its token usage when it stops."""
         if self.agent is None or (workflow := current_workflow()) is None:
-            with carry_tenant_to_threads():  # The agent may be running inside a step.
+            async with carry_tenant_to_threads():  # The agent may be running inside a step.
                 return await super().wrap_run(ctx, handler=handler)
         track_usage(workflow, ctx.usage)
         try:
             # Tools run concurrently, but emit their events in call order, so a replay sees the same order.
-            with (
-                self.agent.parallel_tool_call_execution_mode("parallel_ordered_events"),
-                carry_tenant_to_threads(),
-            ):
-                return await super().wrap_run(ctx, handler=handler)
+            with self.agent.parallel_tool_call_execution_mode("parallel_ordered_events"):
+                async with carry_tenant_to_threads():
+                    return await super().wrap_run(ctx, handler=handler)
         finally:
             await save_usage(ctx.usage, has_ended=True)
 

@@ -122,7 +122,7 @@ def _build_step(name: str, options: StepOptions) -> Callable[[AgentOperation], A
         timeout=options.timeout,
     )
     async def run(operation: AgentOperation) -> Any:
-        with carry_tenant_to_threads():  # Another capability may have replaced the executor.
+        async with carry_tenant_to_threads():  # Another capability may have replaced the executor.
             return await operation()
 
     return run

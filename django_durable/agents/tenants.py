@@ -6,10 +6,11 @@ pydantic-ai calls them on anyio's threads, which would otherwise use the public 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable
 from concurrent.futures import Executor, Future
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import asynccontextmanager
 from contextvars import Context
+from dataclasses import dataclass
 from typing import ParamSpec, TypeVar
 
 from anyio import to_thread
@@ -17,7 +18,7 @@ from pydantic_ai import Agent
 from pydantic_ai._utils import _thread_executor
 
 from django_durable.database import tenants
-from django_durable.workflows.runtime.context import enclosing_workflow
+from django_durable.workflows.runtime.context import enclosing_workflow, function_here
 from django_durable.workflows.runtime.threads import track_call
 
 P = ParamSpec("P")
@@ -26,22 +27,30 @@ R = TypeVar("R")
 _tasks: set[asyncio.Task[None]] = set()  # The loop keeps only weak references to its tasks.
 
 
-def carry_tenant_to_threads() -> AbstractContextManager[None]:
-    """Return a context manager in which the threads of a run's agents have the tenant of their caller."""
-    chosen = _thread_executor.get()
-    if not tenants.is_installed() or enclosing_workflow() is None or isinstance(chosen, TenantExecutor):
-        return nullcontext()
-    return Agent.using_thread_executor(TenantExecutor(chosen or AnyioExecutor()))
+@asynccontextmanager
+async def carry_tenant_to_threads() -> AsyncIterator[None]:
+    """Within the block, give the threads of a run's agents the tenant of the calling code."""
+    if not tenants.is_installed() or enclosing_workflow() is None:
+        yield
+        return
+    # An async workflow function has its tenant on the loop, and must not wait for a thread.
+    active = tenants.get_active() if function_here.get() else await tenants.find_from_loop()
+    chosen = _thread_executor.get() or AnyioExecutor()
+    if isinstance(chosen, TenantExecutor):
+        chosen = chosen.executor
+    with Agent.using_thread_executor(TenantExecutor(chosen, active)):
+        yield
 
 
+@dataclass
 class TenantExecutor(Executor):
-    """Wraps an executor so that each call has the tenant, and so that the run waits for its end."""
+    """Wraps an executor so that each call has these tenants, and so that the run waits for its end."""
 
-    def __init__(self, executor: Executor) -> None:
-        self._executor = executor
+    executor: Executor
+    active: tenants.Tenants
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
-        return track_call(self._executor.submit(tenants.bind(function), *args, **kwargs))
+        return track_call(self.executor.submit(tenants.bind_to(function, self.active), *args, **kwargs))
 
 
 class AnyioExecutor(Executor):

@@ -15,6 +15,7 @@ from contextvars import Context, copy_context
 from functools import cache
 from typing import Any, NamedTuple, ParamSpec, TypeVar
 
+from asgiref.sync import sync_to_async
 from django.conf import settings
 from django.core.exceptions import SynchronousOnlyOperation
 from django.core.signals import setting_changed
@@ -95,14 +96,22 @@ def override(tenants: Tenants) -> Iterator[None]:
 
 def bind(function: Callable[P, R]) -> Callable[P, R]:
     """Wrap a function so that it uses the currently active tenants, whichever thread calls it."""
-    return _bind(function, get_active()) if is_installed() else function
+    return bind_to(function, get_active()) if is_installed() else function
 
 
 def bind_request_tenants(function: Callable[P, R]) -> Callable[P, R]:
     """Like `bind()`, but if the caller is an async view, use the tenants that the middleware activated."""
     if not is_installed() or compat.get_running_loop() is None:
         return function
-    return _bind(function, _find_for_async_code())
+    return bind_to(function, _find_for_async_code())
+
+
+async def find_from_loop() -> Tenants:
+    """Return the tenants of async code or, if it has none, those of the sync code that is waiting for it."""
+    for active in (get_active(), compat.call_despite_loop(get_active)):
+        if _includes_tenant(active):
+            return active
+    return {} if compat.get_parent_executor() is None else await sync_to_async(get_active)()
 
 
 def _find_for_async_code() -> Tenants:
@@ -131,7 +140,7 @@ def _includes_tenant(tenants: Tenants) -> bool:
     )
 
 
-def _bind(function: Callable[P, R], tenants: Tenants) -> Callable[P, R]:
+def bind_to(function: Callable[P, R], tenants: Tenants) -> Callable[P, R]:
     def call(*args: P.args, **kwargs: P.kwargs) -> R:
         with override(tenants):
             return function(*args, **kwargs)

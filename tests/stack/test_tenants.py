@@ -453,6 +453,7 @@ AGENTS = """
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
+from asgiref.sync import async_to_sync
 from pydantic_ai import Agent
 from pydantic_ai.capabilities import UseThreadExecutor
 from pydantic_ai.models.test import TestModel
@@ -478,9 +479,13 @@ async def ask(agent):
 async def ask_in_step():
     return await ask(agents[0])
 
+@workflow(name="ask_from_sync")
+def ask_from_sync():
+    return async_to_sync(ask)(agents[0])
+
 @workflow(name="ask_all")
 async def ask_all():
-    return [await ask_in_step(), *[await ask(agent) for agent in agents]]
+    return [await ask_from_sync.acall(), await ask_in_step(), *[await ask(agent) for agent in agents]]
 """
 
 
@@ -497,7 +502,7 @@ for schema in {SCHEMAS}:
 {execute}()
 report([run.result(timeout=0) for run in runs])
 """
-    threads = ["AnyIO", "AnyIO", "tools", "tools"]
+    threads = ["AnyIO", "AnyIO", "AnyIO", "tools", "tools"]
     assert run(shop, AGENTS + source) == [[[schema, thread] for thread in threads] for schema in SCHEMAS]
 
 
