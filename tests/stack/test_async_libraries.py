@@ -207,6 +207,31 @@ async def collect_in_turn(library):
 
     return await asyncio.gather(ask("buyer"), ask("seller"))
 
+@workflow
+async def race(kind):
+    order = []
+
+    async def first():
+        async with shared[kind]:
+            await invite("first")
+        order.append("first")
+
+    async def second():
+        order.append(await arecv("second"))
+
+    await asyncio.gather(first(), second())
+    note("raced")
+    return [*order, await arecv("end")]
+
+@workflow
+async def poll_until_stopped():
+    async def poll():
+        while True:
+            async with shared["rate"]:
+                await invite("again")
+
+    await asyncio.gather(poll(), arecv("stop"))
+
 def sign(run, *names):
     for name in names:
         send(run.id, name, name)
@@ -256,7 +281,36 @@ class TestLocks:
             for library in ["asyncio", "anyio"]:
                 run = collect_in_turn.enqueue(library)
                 until_suspended(run)
+                assert run.record.wake_at is None
                 sign(run, "buyer", "seller")
+        """)
+
+    @pytest.mark.parametrize("kind", ["asyncio", "anyio"])
+    def test_a_replay_keeps_its_order_while_another_run_holds_the_lock(self, deploy, check, kind):
+        deploy(LOCKS)
+        check(f"""
+            run = race.enqueue({kind!r})
+            until_suspended(run)
+            send(run.id, "second", "second")
+            until(lambda: "raced" in notes())
+            until_suspended(run)
+            occupy.enqueue({kind!r})
+            until(lambda: "held" in notes())
+            send(run.id, "end", "end")
+            time.sleep(2)
+            note("released")
+            assert run.result(60) == ["first", "second", "end"]
+        """)
+
+    def test_drain_returns_although_a_task_polls_under_a_limiter_forever(self, project, check):
+        project.write("app/workflows.py", PRELUDE + LOCKS + "lock_waits.LOCK_WAIT = 3")
+        project.manage("migrate")
+        check("""
+            from django_durable.testing import drain
+
+            run = poll_until_stopped.enqueue()
+            drain()
+            assert run.status == Status.WAITING
         """)
 
     def test_a_suspension_behind_a_custom_limiter_is_reported(self, deploy, check):

@@ -53,6 +53,14 @@ async def in_an_asyncio_task():
     await asyncio.gather(retry(stop=stop_after_delay(60))(poll)())
 
 
+async def poll_twice():
+    await asyncio.gather(poll(), poll())
+
+
+async def around_asyncio_tasks():
+    await retry(stop=stop_after_delay(60))(poll_twice)()
+
+
 async def with_a_loop():
     with suppress(RetryError):
         async for attempt in AsyncRetrying(
@@ -98,6 +106,7 @@ def list_warned_lines(caplog):
         (with_a_delay, "await retry("),
         (with_combined_stops, "await retry("),
         (in_an_asyncio_task, "await asyncio.gather("),
+        (around_asyncio_tasks, "await retry("),
         (with_a_loop, "async for attempt"),
         (decorated, "@retry("),
         (in_sync_code, "retry("),

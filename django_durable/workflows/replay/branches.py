@@ -14,7 +14,7 @@ from contextvars import Context
 from dataclasses import dataclass, field
 from itertools import count
 from types import FrameType
-from typing import Any, NamedTuple
+from typing import Any
 from zlib import crc32
 
 from django_durable import compat
@@ -29,11 +29,9 @@ CHECK_INTERVAL = 0.1  # seconds between checks for a lost run while a sync body 
 
 DRIVER = "django_durable.workflows.runtime.driver"
 THREAD_WAITS = {"to_thread", "SyncToAsync.__call__"}
-LOCK_WAITS = {"Lock.acquire", "Semaphore.acquire"}
 # These waits can end without a durable call.
-OUTSIDE_WAITS = THREAD_WAITS | LOCK_WAITS | {"sleep"}
+OUTSIDE_WAITS = THREAD_WAITS | {"Lock.acquire", "Semaphore.acquire", "sleep"}
 TASK_WAITS = {"asyncio.locks", "asyncio.queues", "asyncio.tasks", "asyncio.taskgroups"}  # modules
-LOCK_METHODS = {"__aenter__", "acquire", "acquire_on_behalf_of"}
 
 
 class NamedHash:
@@ -54,14 +52,6 @@ class OrderedFuture(NamedHash, asyncio.Future[Any]):
     """A future that a workflow function has created, for example with `asyncio.shield()`."""
 
 
-class LockWait(NamedTuple):
-    """An asyncio task's wait for a lock, a semaphore or a rate limiter, outside any durable call."""
-
-    frames: list[FrameType]  # innermost first
-    locks: list[object]  # There are several if one wraps another.
-    is_standard: bool  # whether they are all asyncio's or anyio's, which only another task can release
-
-
 @dataclass(slots=True, weakref_slot=True)
 class Branches:
     """Tracks the asyncio tasks of an async workflow, and what their durable calls are waiting for."""
@@ -78,7 +68,7 @@ class Branches:
     leaves: asyncio.Event = field(default_factory=asyncio.Event)
     left_for: Wait | None = None
     has_other_timers: bool = False  # whether timers were pending at that point on an async test's loop
-    has_lock_waits: bool = False  # whether tasks were waiting for locks at that point in a worker
+    has_lock_waits: bool = False  # whether tasks were waiting for locks that other runs may release
     at_gate: list[TaskScope] = field(default_factory=list)  # the scopes whose steps may not begin yet
     has_cancelled_task: bool = False
     # For each task whose cancellation came too late for its last call, the error and the number of requests
@@ -125,35 +115,23 @@ class Branches:
         """Return the workflow's unfinished asyncio tasks, including the one that runs its function."""
         return {task: scope for task, scope in (self.main | self.tasks).items() if not task.done()}
 
-    def list_bystanders(self, timed: Container[asyncio.Task[Any] | None]) -> list[asyncio.Task[Any]]:
+    def list_bystanders(self, waiting: Container[asyncio.Task[Any] | None]) -> list[asyncio.Task[Any]]:
         """Return the tasks that aren't in a durable call, but must not continue once the run is suspended.
 
-        `timed` holds the tasks that have a pending timer, which a replay starts again. Other tasks that have
-        no part in any call are left out. They may be meant to outlive the workflow.
+        `waiting` holds the tasks that are waiting for a timer or a lock, which a replay starts again. Other
+        tasks that have no part in any call are left out. They may be meant to outlive the workflow.
         """
         bystanders = []
         for task, scope in self.get_unfinished().items():
             for _, frame in list_awaits(task)[-1:]:
-                takes_part = scope.has_called or task in self.main or task in timed
-                needs_lock = _find_lock_wait(task, LOCK_METHODS) is not None
-                if (takes_part or needs_lock) and compat.get_module_name(frame) != DRIVER:
+                takes_part = scope.has_called or task in self.main or task in waiting
+                if takes_part and compat.get_module_name(frame) != DRIVER:
                     bystanders.append(task)
         return bystanders
 
     def is_at_gate_within(self, scope: TaskScope) -> bool:
         """Return whether a step of this scope, or of a task that it has started, is waiting at the gate."""
         return any(scope in waiting.walk_up() for waiting in self.at_gate)
-
-    def list_lock_waits(self, methods: set[str] = LOCK_METHODS) -> list[LockWait]:
-        return [wait for task in self.get_unfinished() if (wait := _find_lock_wait(task, methods))]
-
-    def is_rate_limited(self) -> bool:
-        """Return whether a task is waiting for a limiter that has set a timer to let it continue."""
-        waits = self.list_lock_waits(LOCK_METHODS | {"wait"})
-        limiters = {id(lock) for wait in waits if not wait.is_standard for lock in wait.locks}
-        if not limiters:
-            return False
-        return any(id(owner) in limiters for owner in compat.list_callback_owners(asyncio.get_running_loop()))
 
     def count_cancellations(self) -> int:
         """Return the highest number of requests to cancel one of the unfinished asyncio tasks."""
@@ -199,26 +177,11 @@ def _is_wakeable(task: asyncio.Task[Any], *, has_timer: bool) -> bool:
     modules = [compat.get_module_name(frame) for _, frame in list_awaits(task)]
     if not modules or modules[-1] == DRIVER:
         return False
-    return has_timer or (_awaits_plain_future(task) and modules[-1] not in TASK_WAITS)
+    return has_timer or (awaits_plain_future(task) and modules[-1] not in TASK_WAITS)
 
 
-def _awaits_plain_future(task: asyncio.Task[Any]) -> bool:
+def awaits_plain_future(task: asyncio.Task[Any]) -> bool:
     return type(compat.get_awaited_future(task)) in (asyncio.Future, OrderedFuture)
-
-
-def _find_lock_wait(task: asyncio.Task[Any], methods: set[str]) -> LockWait | None:
-    """Describe what the task is waiting for, if it is inside a method with one of these names."""
-    frames = [frame for _, frame in reversed(list_awaits(task))]
-    if not frames or compat.get_module_name(frames[0]) == DRIVER or not _awaits_plain_future(task):
-        return None
-    locks = []
-    is_standard = True
-    for frame in frames:
-        module = compat.get_module_name(frame)
-        if frame.f_code.co_name in methods and module != "contextlib" and "self" in frame.f_locals:
-            locks.append(frame.f_locals["self"])
-            is_standard &= module.startswith(("asyncio.", "anyio."))
-    return LockWait(frames, locks, is_standard) if locks else None
 
 
 def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:

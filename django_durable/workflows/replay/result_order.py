@@ -8,6 +8,8 @@ before it gets the next. That holds for its first execution too.
 from __future__ import annotations
 
 import asyncio
+import logging
+import time
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
@@ -19,6 +21,7 @@ from typing import Any
 from django_durable.core.record_names import CURSOR, ENQUEUE, SLEEP, TIMERS
 from django_durable.runs.checkpoints import StoredCheckpoint, is_before_callbacks
 from django_durable.workflows.replay.branches import Branches, shield_from_anyio
+from django_durable.workflows.replay.locks import LockWait, list_lock_waits, select_shared
 from django_durable.workflows.replay.numbering import Numbering, current_task
 from django_durable.workflows.replay.timers import SKIP_AFTER, Timers
 from django_durable.workflows.replay.wake_order import WakeOrder
@@ -29,6 +32,7 @@ from django_durable.workflows.state.journal import Journal
 # waiting for the next result in a loop around asyncio.sleep(0).
 MAX_ITERATIONS = 1000
 ITERATIONS_TO_REACT = 24  # a generous guess, for when the function's callbacks don't show that it is idle
+LONGEST_LOCK_WAIT = 60.0  # seconds for which a replay waits for a lock, which its own tasks may be holding
 NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
 
 # A replayed result is ordered by its index in the history. These are the orders of other waiters.
@@ -37,6 +41,13 @@ UNRECORDED = 1 << 62  # a result of this execution
 LEAVING = UNRECORDED + 1  # a wait that may suspend the run once all results are delivered
 
 OnCancel = Callable[[asyncio.CancelledError], None]
+
+OUT_OF_ORDER = (
+    "The replay of run %s %s can't get a lock that its workflow function has acquired before. Its asyncio "
+    "tasks will get their results in another order, and may take another path. Use the lock inside the step."
+)
+
+logger = logging.getLogger("django_durable.bodies")
 
 
 @dataclass(slots=True, order=True)
@@ -81,6 +92,7 @@ class ResultOrder:
         self._starts = {row.step for row in ended if row.name == ENQUEUE and row.error is None}
         self._undelivered = dict.fromkeys(range(len(ended)))  # in order
         self._journal = journal
+        self._stop = journal.stop  # A callback may need this after the journal is gone.
         self._numbering = numbering
         self._branches = branches
         self._waiters: list[Waiter] = []  # a heap
@@ -90,6 +102,7 @@ class ResultOrder:
         self._timer_position: int | None = None  # the position of the timers that are due
         self._least_iterations = ITERATIONS_TO_REACT if branches.is_on_other_loop else 1
         self._is_scheduled = False
+        self._has_given_up_on_locks = False
         self._skip_timer: asyncio.TimerHandle | None = None
         self._own_context = Context()  # The callbacks of this class don't count as the workflow's.
         self.callbacks = 0  # how many callbacks the event loop has scheduled for the workflow function
@@ -116,8 +129,11 @@ class ResultOrder:
     @property
     def is_replaying(self) -> bool:
         """Whether the workflow is still waiting to receive a replayed result or timer."""
-        has_waiter = bool(self._waiters) and self._waiters[0].order < UNRECORDED
-        return has_waiter or bool(self._loading or self._to_cancel) or self.timers.has_turn
+        return self._has_replayed_waiter or bool(self._loading or self._to_cancel) or self.timers.has_turn
+
+    @property
+    def _has_replayed_waiter(self) -> bool:
+        return bool(self._waiters) and self._waiters[0].order < UNRECORDED
 
     @property
     def takes_turns(self) -> bool:
@@ -198,6 +214,24 @@ class ResultOrder:
             await waiter.wait(on_cancel)
         return not self._undelivered
 
+    def should_wait_for_lock(self) -> bool:
+        """Return whether a stalled replay is likely to go on by itself, once a task has acquired a lock."""
+        waits = self._list_shared_locks()
+        if any(wait.has_timer for wait in waits):
+            return True
+        # A limiter that sleeps needs the run's timers, which wouldn't fire.
+        if not waits or self._has_given_up_on_locks or any(wait.is_sleeping for wait in waits):
+            return False
+        # Nothing shows who holds a custom lock. It may be a task that is waiting here for its turn.
+        if self._has_replayed_waiter and not all(wait.is_standard for wait in waits):
+            return False
+        return time.monotonic() - self.timers.last_result_at < LONGEST_LOCK_WAIT
+
+    def _list_shared_locks(self) -> list[LockWait]:
+        if self._stop.is_ending or self._journal.host.is_dry_run:
+            return []
+        return select_shared(list_lock_waits(self._branches), in_worker=self._journal.host.in_worker)
+
     def call_when_idle(self, callback: Callable[[], None], iterations: int = 0) -> None:
         """Call `callback` after a loop iteration in which the workflow function has scheduled nothing."""
         arguments = callback, self.callbacks, iterations + 1
@@ -205,20 +239,17 @@ class ResultOrder:
 
     def _call_if_idle(self, callback: Callable[[], None], callbacks: int, iterations: int) -> None:
         is_idle = callbacks == self.callbacks and iterations >= self._least_iterations
-        if is_idle or self._is_endlessly_busy(iterations):
+        if is_idle or iterations == MAX_ITERATIONS or self._is_endlessly_busy(iterations):
             callback()
         else:
             self.call_when_idle(callback, iterations)
 
     def _is_endlessly_busy(self, iterations: int) -> bool:
         """Return whether a function that was busy for this many iterations needs a result to become idle."""
-        # anyio keeps cancelling a task that waits for its own cancelled tasks, as asyncio.gather() does.
-        if (
-            iterations % ITERATIONS_TO_REACT == 0
-            and self._branches.count_cancellations() > ITERATIONS_TO_REACT
-        ):
-            return True
-        return iterations == MAX_ITERATIONS
+        if iterations % ITERATIONS_TO_REACT == 0 and not self._stop.has_returned:
+            # anyio keeps cancelling a task that waits for its own cancelled tasks, as asyncio.gather() does.
+            return self._branches.count_cancellations() > ITERATIONS_TO_REACT
+        return False
 
     def schedule(self) -> None:
         """Deliver the next result or timer as soon as the workflow function is idle."""
@@ -287,7 +318,9 @@ class ResultOrder:
         This doesn't happen in an exact replay. The code may have changed, or be waiting for a shared lock.
         And before version 0.7.0, histories had no timers, and lacked the ends of some waits.
         """
-        if self._after_replay:
+        if self.should_wait_for_lock():
+            self._skip_timer = asyncio.get_running_loop().call_later(SKIP_AFTER, self.schedule)
+        elif self._after_replay:
             self._release([self._after_replay.popleft()])
         elif self.timers.has_due(is_stalled=True):
             self.timers.record_due(is_stalled=True)
@@ -296,6 +329,11 @@ class ResultOrder:
 
     def _skip_missing_calls(self) -> None:
         self._skip_timer = None
+        if self._has_replayed_waiter and not self._has_given_up_on_locks and self._list_shared_locks():
+            self._has_given_up_on_locks = True
+            run = self._journal.run
+            extra = {"event": "replay_out_of_order", "workflow_id": run.id, "workflow": run.name}
+            logger.warning(OUT_OF_ORDER, run.name, run.id, extra=extra)
         # The calls after one that is being replayed may be waiting for its result.
         end = min([self._waiters[0].order, *self._loading.values(), *self._to_cancel])
         self._undelivered = dict.fromkeys(index for index in self._undelivered if index >= end)

@@ -38,7 +38,8 @@ from django_durable.registry import workflows
 from django_durable.runs.begun_steps import FIRST_ATTEMPT_MARK
 from django_durable.runs.writes import Change, Evidence
 from django_durable.workflows.instances.tracking import note_statement
-from django_durable.workflows.replay.branches import LockWait, list_awaits
+from django_durable.workflows.replay.branches import list_awaits
+from django_durable.workflows.replay.locks import LockWait
 from django_durable.workflows.replay.numbering import current_task, scope_here
 from django_durable.workflows.runtime import time_limits
 from django_durable.workflows.runtime.context import (
@@ -87,9 +88,8 @@ WAITS_AGAIN = (
     "of other calls. Move it into a step."
 )
 LEFT_AT_LIMITER = (
-    "Run %s %s is being suspended while it waits for a limiter outside of a step (%s). It will try again, "
-    "but each replay has to pass the limiter from the start, and may get no further. Use the limiter inside "
-    "the step."
+    "Run %s %s is being suspended while it waits for a limiter outside of a step (%s). Each replay has to "
+    "pass the limiter from the start, and may get no further. Use the limiter inside the step."
 )
 READS_CLOCK = (
     "Run %s %s uses a library's time limit outside of a step (%s): %s. That limit starts over after every "
@@ -314,7 +314,7 @@ def warn_about_input() -> None:
 def warn_about_limiters(context: WorkflowContext, waits: Iterable[LockWait]) -> None:
     """Warn about the tasks that are still waiting for a custom limiter when their run is suspended."""
     for wait in waits:
-        if not wait.is_standard:
+        if not wait.is_standard and not context.host.stopping.is_set():
             line = find_project_line(wait.frames) or UNKNOWN_LINE
             _warn_about_line(context, "limiter_in_body", LEFT_AT_LIMITER, line)
 

@@ -11,40 +11,25 @@ import json
 import time
 from datetime import UTC, datetime
 
-from django_durable import compat
 from django_durable.core.header_keys import LOCK_WAIT_HEADER
 from django_durable.core.run import Wait
 from django_durable.runs.writes import Change
-from django_durable.workflows.replay.branches import Branches, LockWait, list_awaits
+from django_durable.workflows.replay.locks import LockWait
 from django_durable.workflows.runtime.context import WorkflowContext
 
 LOCK_WAIT = 10.0  # seconds for which the run stays after its last result, and until it is first woken
 
 
 def should_stay(context: WorkflowContext, shared: list[LockWait]) -> bool:
-    """Return whether to put off the suspension of a run whose durable calls are all waiting.
-
-    `shared` is the result of `list_shared()`.
-    """
-    if context.is_dry_run or context.get_gate_wait():
+    """Return whether these waits put off the suspension of a run whose durable calls are all waiting."""
+    if not shared or context.is_dry_run or context.get_gate_wait() or context.host.stopping.is_set():
         return False
-    # A replay takes the limiter's tokens again, so it would get no further than this execution.
-    if context.branches.is_rate_limited():
+    if not context.host.in_worker:  # drain() has to return, even if a task polls under a limiter forever.
+        return time.monotonic() - context.activity.began < LOCK_WAIT
+    # A replay takes a rate limiter's tokens again, so it would get no further than this execution.
+    if any(wait.has_timer for wait in shared):
         return True
-    return bool(shared) and time.monotonic() - context.deliveries.timers.last_result_at < LOCK_WAIT
-
-
-def list_shared(branches: Branches, waits: list[LockWait]) -> list[LockWait]:
-    """Return the waits for the locks that no task of this run is known to hold."""
-    if not waits:
-        return []
-    held = {
-        id(manager)
-        for task in branches.get_unfinished()
-        for coroutine, _ in list_awaits(task)
-        for manager in compat.list_entered_managers(coroutine)
-    }
-    return [wait for wait in waits if not wait.is_standard or held.isdisjoint(map(id, wait.locks))]
+    return time.monotonic() - context.deliveries.timers.last_result_at < LOCK_WAIT
 
 
 def schedule_wake(context: WorkflowContext) -> Wait:

@@ -24,6 +24,7 @@ from django_durable.database import tenants
 from django_durable.exceptions import DeadlinePassed, GivenUp, Superseded, Suspended, WorkerStopping
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.branches import CHECK_INTERVAL, THREAD_WAITS, Branches, NamedHash
+from django_durable.workflows.replay.locks import list_lock_waits, select_shared
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
 from django_durable.workflows.runtime import gate, guards, lock_waits
 from django_durable.workflows.runtime.context import (
@@ -149,6 +150,7 @@ class CountingTaskFactory:
         if scope is None or run is None:
             return self._factory(loop, work, **options)
         run.branches.may_race = True
+        guards.warn_about_retry_limit(run)  # The task's own stack won't show the retry loop.
         # Identify the task now, because tasks may reach their first calls in any order.
         own = scope.numbering.start_task(scope, compat.get_coroutine_name(work))
         own.closes_generator = compat.is_closing_generator(work)
@@ -238,12 +240,11 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
     # A task that is waiting for a thread may yet make more durable calls. The next poll decides again.
     if context.activity.thread_calls or branches.find_busy(THREAD_WAITS) or _has_timer_soon(context):
         return
-    # Outside a worker, no other run executes on the same loop, so none can release a lock.
-    blocked = branches.list_lock_waits() if context.host.in_worker else []
-    shared = lock_waits.list_shared(branches, blocked)
+    blocked = list_lock_waits(branches)
+    shared = select_shared(blocked, in_worker=context.host.in_worker)
     if lock_waits.should_stay(context, shared):
         return
-    branches.has_lock_waits = bool(blocked)
+    branches.has_lock_waits = context.host.in_worker and not all(wait.is_private for wait in blocked)
     if context.history and not shared:  # Otherwise, the replay may have yet to reach some of its tasks.
         context.fit.check_branches()
     guards.warn_about_unawaited_calls(context, has_ended=False)
@@ -261,7 +262,7 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
     branches.left_for = Wait.joined(waits)
     context.stop.set(Suspended(branches.left_for))
     # Otherwise asyncio.wait(), for example, would return as soon as the calls raise Suspended.
-    for task in branches.list_bystanders(timers.get_tasks()):
+    for task in branches.list_bystanders(timers.get_tasks() | {wait.task for wait in blocked}):
         branches.cancel_task(task)
     branches.leaves.set()
     branches.check_end()
