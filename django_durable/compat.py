@@ -16,7 +16,7 @@ import sys
 import threading
 from collections.abc import Callable, Coroutine, Iterable, Iterator
 from concurrent.futures import Executor
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, _AsyncGeneratorContextManager, contextmanager
 from contextvars import Context, Token
 from itertools import dropwhile, islice, pairwise
 from pathlib import Path
@@ -162,19 +162,21 @@ def walk_awaits(task: asyncio.Task[Any]) -> Iterator[tuple[Any, FrameType]]:
 
 
 def list_entered_managers(coroutine: object) -> list[object]:
-    """Return the context managers of the `async with` blocks in which a coroutine is suspended."""
+    """Return the context managers of the `async with` blocks in which a coroutine is suspended.
+
+    This includes the blocks inside the generator of an `asynccontextmanager`.
+    """
     # For each block, the coroutine's stack holds the bound method __aexit__(). Since Python 3.14, it holds
     # the function, followed by the manager.
     managers = []
-    for value, following in pairwise(gc.get_referents(coroutine)):
-        function, manager = (
-            (value.__func__, value.__self__) if type(value) is MethodType else (value, following)
-        )
-        if type(function) is FunctionType and function.__name__ == "__aexit__":
-            managers.append(manager)
-    # The same is true of a block that the coroutine is still entering.
-    entering = getattr(coroutine, "cr_await", None) or getattr(coroutine, "ag_await", None)
-    return managers[:-1] if getattr(entering, "__name__", "") == "__aenter__" else managers
+    for value, following in pairwise([*gc.get_referents(coroutine), None]):
+        if type(value) in (FunctionType, MethodType) and getattr(value, "__name__", "") == "__aexit__":
+            managers.append(getattr(value, "__self__", following))
+    awaited = getattr(coroutine, "cr_await", None) or getattr(coroutine, "ag_await", None)
+    if getattr(awaited, "__name__", "") == "__aenter__":  # The last block hasn't been entered yet.
+        managers = managers[:-1]
+    generators = [each.gen for each in managers if type(each) is _AsyncGeneratorContextManager]
+    return [*managers, *(inner for each in generators for inner in list_entered_managers(each))]
 
 
 def get_awaited_future(task: asyncio.Task[Any]) -> object:

@@ -172,6 +172,26 @@ def test_only_the_context_managers_that_a_coroutine_has_entered_are_listed(permi
     asyncio.run(main())
 
 
+def test_the_context_managers_inside_a_generator_are_listed():
+    lock = asyncio.Lock()
+
+    @asynccontextmanager
+    async def locked():
+        async with lock:
+            yield
+
+    async def hold():
+        async with locked():
+            await asyncio.Event().wait()
+
+    async def main():
+        task = asyncio.create_task(hold())
+        await asyncio.sleep(0)
+        return compat.list_entered_managers(task.get_coro())
+
+    assert lock in asyncio.run(main())
+
+
 def test_the_owners_of_pending_callbacks_are_found():
     async def main():
         loop = asyncio.get_running_loop()

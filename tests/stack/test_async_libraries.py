@@ -302,6 +302,46 @@ class TestLocks:
             assert run.result(60) == ["first", "second", "end"]
         """)
 
+    def test_replays_that_hold_each_others_locks_do_not_deadlock(self, deploy, check):
+        deploy("""
+            from django_durable.workflows.replay import result_order
+
+            result_order.LONGEST_LOCK_WAIT = 3600
+            locks = [asyncio.Lock(), asyncio.Lock()]
+            both = asyncio.Barrier(2)
+
+            @step
+            async def work(seconds):
+                await asyncio.sleep(seconds)
+
+            @workflow
+            async def cross(first):
+                async def slow():
+                    async with locks[first]:
+                        await work(1)
+
+                async def quick():
+                    if notes():  # Make sure that the two replays overlap.
+                        await both.wait()
+                    async with locks[1 - first]:
+                        await work(0)
+
+                if notes():
+                    await both.wait()
+                await asyncio.gather(slow(), quick())
+                return await arecv()
+        """)
+        check("""
+            runs = []
+            for first in (0, 1):
+                runs.append(cross.enqueue(first))
+                until_suspended(runs[-1])
+            note("replaying")
+            for run in runs:
+                send(run.id, "done")
+            assert [run.result(60) for run in runs] == ["done", "done"]
+        """)
+
     def test_drain_returns_although_a_task_polls_under_a_limiter_forever(self, project, check):
         project.write("app/workflows.py", PRELUDE + LOCKS + "lock_waits.LOCK_WAIT = 3")
         project.manage("migrate")

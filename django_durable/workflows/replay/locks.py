@@ -7,6 +7,7 @@ continue although no durable call has ended.
 from __future__ import annotations
 
 import asyncio
+from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from types import FrameType
 from typing import Any
@@ -34,20 +35,28 @@ class LockWait:
         return self.frames[0].f_code is asyncio.sleep.__code__
 
     @property
-    def is_private(self) -> bool:
-        """Whether the run holds the lock and has it in a local variable, so that it probably created it."""
+    def is_plain_block(self) -> bool:
+        """Whether the task is entering a standard lock with `async with`, so that its holders can be seen."""
+        names = {frame.f_code.co_name for frame in self.frames if _is_standard(frame)}
+        return self.is_standard and "__aenter__" in names
+
+    @property
+    def is_local(self) -> bool:
+        """Whether the task has the lock in a local variable, which suggests that its run has created it."""
         callers = [frame for frame in self.frames if not _is_standard(frame)]
-        variables = (value for frame in callers for value in frame.f_locals.values())
-        return self.is_held and any(id(value) in self.lock_ids for value in variables)
+        return any(id(value) in self.lock_ids for frame in callers for value in frame.f_locals.values())
+
+    @property
+    def is_own(self) -> bool:
+        """Whether the task is probably waiting for another task of the same run."""
+        return self.is_held if self.is_plain_block else self.is_standard and self.is_local
 
 
 def list_lock_waits(branches: Branches) -> list[LockWait]:
-    tasks = branches.get_unfinished()
-    waits = [wait for task in tasks if (wait := _find_wait(task)) is not None]
+    waits = [wait for task in branches.get_unfinished() if (wait := _find_wait(task)) is not None]
     if not waits:
         return []
-    coroutines = [coroutine for task in tasks for coroutine, _ in list_awaits(task)]
-    held = {id(manager) for each in coroutines for manager in compat.list_entered_managers(each)}
+    held = set(map(id, _list_entered(branches)))
     timed = set(map(id, compat.list_callback_owners(asyncio.get_running_loop())))
     for wait in waits:
         if wait.is_standard:
@@ -61,12 +70,28 @@ def list_lock_waits(branches: Branches) -> list[LockWait]:
 def select_shared(waits: list[LockWait], *, in_worker: bool) -> list[LockWait]:
     """Return the waits that may end although the run's other tasks do nothing."""
     # Outside a worker, no other run executes on the same loop, so none can release a lock.
-    return [wait for wait in waits if wait.has_timer or (in_worker and not wait.is_held)]
+    return [wait for wait in waits if wait.has_timer or (in_worker and not wait.is_own)]
+
+
+def may_hold_a_lock(branches: Branches, waits: list[LockWait]) -> bool:
+    """Return whether a run whose tasks have these waits may also be holding a lock."""
+    if not all(wait.is_plain_block for wait in waits):
+        return True
+    return any(
+        hasattr(type(each), "acquire") or type(each) is AsyncExitStack for each in _list_entered(branches)
+    )
+
+
+def _list_entered(branches: Branches) -> list[object]:
+    coroutines = [coroutine for task in branches.get_unfinished() for coroutine, _ in list_awaits(task)]
+    return [manager for each in coroutines for manager in compat.list_entered_managers(each)]
 
 
 def _find_wait(task: asyncio.Task[Any]) -> LockWait | None:
     frames = [frame for _, frame in reversed(list_awaits(task))]
-    if not frames or compat.get_module_name(frames[0]) == DRIVER or not awaits_plain_future(task):
+    if not frames or not awaits_plain_future(task):
+        return None
+    if compat.get_module_name(frames[0]) in (DRIVER, "asyncio.taskgroups"):
         return None
     calls = [frame for frame in frames if _is_acquiring(frame) or _is_custom_wait(frame)]
     if not calls:

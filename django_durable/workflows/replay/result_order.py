@@ -21,7 +21,7 @@ from typing import Any
 from django_durable.core.record_names import CURSOR, ENQUEUE, SLEEP, TIMERS
 from django_durable.runs.checkpoints import StoredCheckpoint, is_before_callbacks
 from django_durable.workflows.replay.branches import Branches, shield_from_anyio
-from django_durable.workflows.replay.locks import LockWait, list_lock_waits, select_shared
+from django_durable.workflows.replay.locks import LockWait, list_lock_waits, may_hold_a_lock, select_shared
 from django_durable.workflows.replay.numbering import Numbering, current_task
 from django_durable.workflows.replay.timers import SKIP_AFTER, Timers
 from django_durable.workflows.replay.wake_order import WakeOrder
@@ -32,7 +32,7 @@ from django_durable.workflows.state.journal import Journal
 # waiting for the next result in a loop around asyncio.sleep(0).
 MAX_ITERATIONS = 1000
 ITERATIONS_TO_REACT = 24  # a generous guess, for when the function's callbacks don't show that it is idle
-LONGEST_LOCK_WAIT = 60.0  # seconds for which a replay waits for a lock, which its own tasks may be holding
+LONGEST_LOCK_WAIT = 60.0  # seconds for which a replay waits for a lock that another run may be holding
 NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
 
 # A replayed result is ordered by its index in the history. These are the orders of other waiters.
@@ -222,8 +222,8 @@ class ResultOrder:
         # A limiter that sleeps needs the run's timers, which wouldn't fire.
         if not waits or self._has_given_up_on_locks or any(wait.is_sleeping for wait in waits):
             return False
-        # Nothing shows who holds a custom lock. It may be a task that is waiting here for its turn.
-        if self._has_replayed_waiter and not all(wait.is_standard for wait in waits):
+        # A call that waits for the replay while it holds a lock could deadlock, even with another replay.
+        if self._branches.running and may_hold_a_lock(self._branches, waits):
             return False
         return time.monotonic() - self.timers.last_result_at < LONGEST_LOCK_WAIT
 

@@ -315,7 +315,8 @@ def warn_about_limiters(context: WorkflowContext, waits: Iterable[LockWait]) -> 
     """Warn about the tasks that are still waiting for a custom limiter when their run is suspended."""
     for wait in waits:
         if not wait.is_standard and not context.host.stopping.is_set():
-            line = find_project_line(wait.frames) or UNKNOWN_LINE
+            scope = context.branches.tasks.get(wait.task)
+            line = find_project_line(wait.frames) or (scope and scope.line) or UNKNOWN_LINE
             _warn_about_line(context, "limiter_in_body", LEFT_AT_LIMITER, line)
 
 

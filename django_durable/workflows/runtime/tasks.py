@@ -237,14 +237,18 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
     if not is_waiting or branches.left_for is not None or context.stop.has_returned:
         return
     context.deliveries.wake_order.leave_all()
+    if time.monotonic() < branches.stays_until:  # Each waiting call polls, but one look serves them all.
+        return
     # A task that is waiting for a thread may yet make more durable calls. The next poll decides again.
     if context.activity.thread_calls or branches.find_busy(THREAD_WAITS) or _has_timer_soon(context):
         return
     blocked = list_lock_waits(branches)
     shared = select_shared(blocked, in_worker=context.host.in_worker)
     if lock_waits.should_stay(context, shared):
+        branches.stays_until = time.monotonic() + LINGER
         return
-    branches.has_lock_waits = context.host.in_worker and not all(wait.is_private for wait in blocked)
+    are_private = all(wait.is_held and wait.is_local for wait in blocked)
+    branches.has_lock_waits = context.host.in_worker and not are_private
     if context.history and not shared:  # Otherwise, the replay may have yet to reach some of its tasks.
         context.fit.check_branches()
     guards.warn_about_unawaited_calls(context, has_ended=False)
