@@ -7,7 +7,7 @@ values from before that write. But the key is known anyway, so it stays readable
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from typing import Any
 
@@ -40,18 +40,24 @@ def keys_load_rows() -> bool:
     return not _is_peeking.get() and compat.get_running_loop() is None
 
 
-def query_if_possible(query: Callable[[], object], using: str) -> None:
+def query_if_possible(query: Callable[[], object], using: str, *, savepoint: bool = False) -> None:
     """Call a function that fetches rows, unless the connection can't take a query now.
 
-    A missing row, table or tenant is no error here. Code that reads a field still gets that error.
+    A missing row, table or tenant is no error here. Code that reads a field still gets that error. The
+    exception is a missing table in a transaction, which can't continue after that without a `savepoint`.
     """
     connection = connections[using]
     if not _accepts_queries(connection):
         return
-    # Without a savepoint, a missing table would break the caller's transaction.
-    savepoint = transaction.atomic(using) if connection.in_atomic_block else nullcontext()
-    with suppress(ReferenceLost, PayloadUnreadable, TenantNotFound), savepoint:
-        query()
+    # With django-tenants, it is normal for a table to be missing until the code activates its tenant.
+    needs_savepoint = connection.in_atomic_block and (savepoint or hasattr(connection, "set_tenant"))
+    try:
+        # An execute wrapper may read the key again, for each of these statements.
+        with peeking_at_keys(), transaction.atomic(using) if needs_savepoint else nullcontext():
+            query()
+    except (ReferenceLost, PayloadUnreadable, TenantNotFound):
+        if not _accepts_queries(connection):
+            raise
 
 
 def _accepts_queries(connection: Any) -> bool:
@@ -60,4 +66,6 @@ def _accepts_queries(connection: Any) -> bool:
         return False
     if connection.vendor != "postgresql" or connection.connection is None:
         return True
+    if compat.is_busy(connection.connection):  # executemany() holds the lock while it reads its parameters.
+        return False
     return connection.connection.info.transaction_status.name in ("IDLE", "INTRANS")

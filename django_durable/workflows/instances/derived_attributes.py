@@ -38,12 +38,31 @@ def take_derived_attributes(row: Model, instance: Model, own: Values, baseline: 
     names = fetched.keys() - get_attnames(type(row)).keys() - baseline.assigned - {"_state"}
     if not names:
         return {}
-    outdated = _list_outdated(names, row, own, baseline)
+    # An attribute that is up to date stays, because it may share objects with the instance's fields.
+    outdated = _list_different(_list_outdated(names, row, own, baseline), own, fetched)
     for name in names:
         was_bound = _rebind(fetched[name], row, instance)
         if was_bound:
             outdated.add(name)
     return {name: fetched[name] for name in outdated}
+
+
+def relink(new: Any, old: Any, kept: set[tuple[int, int]], depth: int = MAX_DEPTH) -> Any:
+    """Return a new derived attribute, made to share the same objects with the fields as the old one did.
+
+    For each field that keeps its object, `kept` has the ids of the fetched object and of the kept one.
+    """
+    if (id(new), id(old)) in kept:
+        return old
+    if depth > 0 and new is not old and type(new) is type(old) and not issubclass(type(new), Model | type):
+        entries, old_entries = _get_entries(new), _get_entries(old)
+        for key in entries.keys() & old_entries.keys():
+            entries[key] = relink(entries[key], old_entries[key], kept, depth - 1)
+    return new
+
+
+def _get_entries(value: Any) -> dict[Any, Any]:
+    return value if type(value) is dict else getattr(value, "__dict__", {})
 
 
 def _list_outdated(names: set[str], row: Model, own: Values, baseline: Baseline) -> set[str]:
@@ -52,11 +71,13 @@ def _list_outdated(names: set[str], row: Model, own: Values, baseline: Baseline)
     outdated = _list_different(_list_indirect(names, row, own, baseline), baseline.loaded, fetched)
 
     # Some models update their memory at each save, and others keep what they have loaded.
-    saved = _get_columns(row, own | baseline.get_known_values())
-    loaded = _get_columns(row, saved | baseline.loaded)
+    known = own | baseline.get_known_values()
     current = _get_columns(row, fetched)
-    for columns in [saved] if is_same(saved, loaded) else [saved, loaded]:
-        if not is_same(columns, current):
+    compared = [current]
+    for values in (known, known | baseline.loaded, known | baseline.last_saved):
+        columns = _get_columns(row, values)
+        if not any(is_same(columns, each) for each in compared):
+            compared.append(columns)
             outdated |= _list_different(names, _build_attributes(row, columns), fetched)
     if not outdated:
         return outdated

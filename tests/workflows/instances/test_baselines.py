@@ -8,7 +8,7 @@ import tracemalloc
 
 import pytest
 from asgiref.sync import sync_to_async
-from django.db import connection
+from django.db import connection, models
 from django.db.models import F
 from django.db.models.query_utils import DeferredAttribute
 
@@ -200,20 +200,39 @@ def test_json_follows_the_row_unless_it_was_changed_in_place(execute, statement,
     assert execute(body) == notes
 
 
-@pytest.mark.parametrize("deferred", [[], ["notes"]], ids=["with JSON", "without JSON"])
-def test_a_row_takes_at_most_350_more_bytes_in_a_run(account, deferred):
+def test_each_json_field_has_its_own_checksum(execute, create_model):
+    model = create_model(**{name: models.JSONField() for name in "abc"})
+    model.objects.create(a=[1], b=[2], c=[3])
+
+    def body(account):
+        row = model.objects.get()
+        row.b.append(4)
+        model.objects.update(a=[], b=[], c=[])
+        return evaluate(row, "account.a, account.b, account.c")
+
+    assert execute(body) == ([], [2, 4], [])
+
+
+@pytest.mark.parametrize(("plain", "json"), [(19, 0), (8, 3)])
+def test_a_row_takes_at_most_350_more_bytes_in_a_run(create_model, plain, json):
     def measure():
+        model.objects.first()
         gc.collect()
         tracemalloc.start()
         try:
-            rows = list(Account.objects.defer(*deferred))
+            rows = list(model.objects.all())
             return tracemalloc.get_traced_memory()[0] / len(rows)
         finally:
             tracemalloc.stop()
 
     notes = [{"sku": f"A-{number}", "title": "Some product"} for number in range(10)]
-    Account.objects.bulk_create(Account(owner=account.owner, notes=notes) for _ in range(1000))
+    model = create_model(
+        **{f"plain{number}": models.IntegerField(default=1) for number in range(plain)},
+        **{f"json{number}": models.JSONField(default=notes.copy) for number in range(json)},
+    )
+    model.objects.create()  # After bulk_create() alone, CPython may store all instances less compactly.
+    model.objects.bulk_create(model() for _ in range(999))
     outside = measure()
     run = workflow(measure).enqueue()
     drain()
-    assert run.result() - outside <= 350
+    assert 8 * (plain + json) < run.result() - outside <= 350

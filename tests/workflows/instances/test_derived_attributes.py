@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from uuid import uuid4
 
 import pytest
@@ -105,3 +106,35 @@ def test_a_helper_keeps_what_a_step_has_stored_in_it(execute, remember):
 
     remember(lambda row: Memory(None))
     assert execute(body) == "set"
+
+
+@pytest.mark.parametrize(
+    ("derive", "notes", "ending"),
+    [
+        (lambda row: row.notes, "account.memory", "pass"),
+        (lambda row: Memory(row.notes), "account.memory.value", "account.save()"),
+        (lambda row: SimpleNamespace(notes=row.notes, name=row.name), "account.memory.notes", "pass"),
+    ],
+    ids=["alias", "wrapper", "wrapper of two fields"],
+)
+def test_an_attribute_keeps_sharing_an_object_with_a_field(execute, remember, derive, notes, ending):
+    def body(account):
+        perform(account, f"{notes}.append(1); account.save(); {notes}.append(2); {ending}")
+        change(name="new")
+        perform(account, f"{notes}.append(3); account.save()")
+
+    remember(derive)
+    execute(body)
+    assert Account.objects.get().notes == [1, 2, 3]
+
+
+@pytest.mark.parametrize("reset", ["account.refresh_from_db()", "account.name = ''"])
+def test_a_models_memory_follows_a_save_that_the_same_step_has_undone(execute, remember, reset):
+    def body(account):
+        save = "account.name = account.memory = 'paid'; account.save()"
+        undo = "Account.objects.filter(pk=account.pk).update(name='')"
+        perform(account.save.__self__, f"{save}; {undo}; {reset}")
+        return evaluate(account, "account.memory")
+
+    remember(lambda row: row.name)
+    assert execute(body) == ""

@@ -10,6 +10,7 @@ from django.db import models
 from django_durable import step
 from tests.workflows.instances.steps import (
     RETRIED,
+    evaluate,
     fail_once,
     perform,
 )
@@ -76,3 +77,25 @@ def test_a_new_file_with_the_old_name_is_an_unsaved_change(execute, documents, r
         return read(document)
 
     assert execute(body) == b"corrected"
+
+
+def test_a_step_uses_a_file_in_the_mode_in_which_its_caller_has_opened_it(execute, documents):
+    def body(account):
+        document = documents.get()
+        document.file.open().close()
+        with document.file.open("wb"):
+            perform(document, "account.file.write(b'a')")
+            perform(document, "account.file.write(b'b')")
+        with document.file.open("r"):
+            return evaluate(document, "account.file.read()")
+
+    assert execute(body) == "ab"
+
+
+def test_a_step_does_not_inherit_the_mode_of_an_earlier_step(execute, documents, read, request):
+    def body(account):
+        document = documents.get()
+        step(name="open")(lambda row: request.addfinalizer(row.file.open("r").close))(document)
+        return read(document)
+
+    assert execute(body) == b"invoice"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import pickle
 from contextlib import suppress
 from uuid import uuid4
 
@@ -10,8 +11,11 @@ import pytest
 from asgiref.sync import async_to_sync
 from django.db import DatabaseError, connection, models, transaction
 from django.db.models import F, Model
+from django.test.utils import CaptureQueriesContext
 
 from django_durable import step, workflow
+from django_durable.exceptions import PayloadUnreadable, ReferenceLost
+from django_durable.payloads.model_references import Reference, ReferencePickler
 from django_durable.testing import drain
 from tests.testapp.models import Account, Owner
 from tests.workflows.instances.steps import (
@@ -122,19 +126,123 @@ def during_a_copy(account):
         return account.pk
 
 
-def without_its_table(account):
-    connection.cursor().execute("SET search_path TO nowhere")
-    key = account.pk
-    connection.cursor().execute("RESET search_path")
-    return key
+def during_executemany(account):
+    with connection.cursor() as cursor:
+        cursor.executemany("DELETE FROM testapp_place WHERE id = %s", ([each.pk] for each in [account]))
+    return account.pk
 
 
 @pytest.mark.parametrize(
     "read",
-    [on_a_loop, after_a_deletion, before_a_rollback, after_failed_sql, during_a_copy, without_its_table],
+    [on_a_loop, after_a_deletion, before_a_rollback, after_failed_sql, during_a_copy, during_executemany],
 )
 def test_the_key_is_readable_where_the_row_is_not(execute, account, read):
     assert execute(lambda row: step(atomic=True)(read)(row)) == account.pk
+
+
+def test_a_missing_table_is_reported_if_it_has_broken_the_transaction(execute):
+    @step
+    def read(account):
+        with pytest.raises(PayloadUnreadable), transaction.atomic():  # noqa: PT012
+            connection.cursor().execute("SET LOCAL search_path TO nowhere")
+            return account.pk
+
+    assert execute(lambda row: read(row)) is None
+
+
+def test_with_tenants_the_key_is_readable_without_its_table(execute, account, monkeypatch):
+    @step(atomic=True)
+    def read(account):
+        connection.cursor().execute("SET search_path TO nowhere")
+        with monkeypatch.context() as patch:
+            patch.setattr(connection, "set_tenant", None, raising=False)
+            key = account.pk
+        connection.cursor().execute("RESET search_path")
+        return key
+
+    assert execute(read) == account.pk
+
+
+def test_an_execute_wrapper_can_read_the_key(execute):
+    @step(atomic=True)
+    def count(account):
+        def tag(execute, sql, *args):
+            return execute(f"{sql} /* {account.pk} */", *args)
+
+        with connection.execute_wrapper(tag):
+            return Owner.objects.count()
+
+    assert execute(count) == 1
+
+
+@pytest.mark.parametrize("is_deleted", [False, True])
+def test_a_key_costs_one_statement_in_each_attempt(execute, is_deleted):
+    @step(atomic=True)
+    def read(account):
+        if is_deleted:
+            Account.objects.all().delete()
+        with CaptureQueriesContext(connection) as queries:
+            assert account.pk == account.id
+        return len(queries)
+
+    assert execute(lambda row: [read(row), read(row)]) == [1, 1]
+
+
+@pytest.mark.parametrize("is_closure", [False, True])
+@pytest.mark.parametrize("decorate", [lambda function: function, step], ids=["body", "step"])
+def test_a_row_that_was_deleted_by_its_key_is_not_saved_again(account, decorate, is_closure):
+    @decorate
+    def delete(account):
+        Account.objects.filter(pk=account.pk).delete()
+
+    @workflow
+    def body(account):
+        delete(account)
+        if is_closure:
+            step(name="save")(lambda: account.save())()
+        else:
+            perform(account, "account.name = 'sent'; account.save()")
+
+    run = body.enqueue(account)
+    drain()
+    with pytest.raises(ReferenceLost):
+        run.result()
+    assert not Account.objects.exists()
+
+
+def test_a_change_after_reading_the_key_reaches_a_step(execute):
+    def body(account):
+        account.notes.append(account.pk > 0)
+        account.balance = account.pk
+        return evaluate(account, "account.notes, account.balance == account.pk")
+
+    assert execute(lambda row: row.pk and body(row)) == ([True], True)
+
+
+def test_a_row_that_was_loaded_for_its_key_is_not_sent_to_an_isolated_step(account):
+    reference = Reference("testapp.Account", account.pk, "default", keeps_key=True)
+    assert count_queries(lambda: reference.pk) == 1
+    assert type(pickle.loads(ReferencePickler.dumps(reference))) is Reference
+
+
+def test_a_foreign_key_loads_the_cached_related_object(execute):
+    @step
+    def visit(account):
+        Owner.objects.filter(pk=account.owner_id).update(visits=F("visits") + 1)
+        account.owner.visits += 1
+        account.owner.save()
+
+    execute(lambda row: row.owner and visit(row))
+    assert Owner.objects.get().visits == 1
+
+
+def test_a_foreign_key_does_not_load_what_an_earlier_step_has_cached(execute):
+    @step
+    def visit(account):
+        Owner.objects.filter(pk=account.owner_id).update(visits=5)
+        return account.owner.visits
+
+    assert execute(lambda row: evaluate(row, "account.owner.name") and visit(row)) == 5
 
 
 def test_code_that_loads_a_row_can_read_the_key_of_that_instance(execute, account, monkeypatch):
