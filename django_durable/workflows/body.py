@@ -105,7 +105,7 @@ class Body:
             finally:
                 context.stop.has_returned = True
                 if context.branches.may_race:
-                    context.deliveries.timers.close()
+                    context.deliveries.close()
                     await self._cancel_branches()
                 if context.branches.background:
                     await threads.wait_uncancellable(context.branches.background)

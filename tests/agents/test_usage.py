@@ -6,7 +6,6 @@ import threading
 from decimal import Decimal
 
 import pytest
-from django.db import connection
 
 pytest.importorskip("pydantic_ai")
 
@@ -18,6 +17,7 @@ from pydantic_ai.usage import RequestUsage, RunUsage
 
 from django_durable import asleep, continue_as_new, workflow
 from django_durable.agents import DjangoDurability
+from django_durable.database import statements
 from django_durable.testing import drain, shift
 
 pytestmark = pytest.mark.django_db
@@ -48,15 +48,17 @@ def test_token_usage_is_summed_across_continue_as_new(carries_usage):
     assert run.record.attributes == {"usage": used}
 
 
-def test_the_workflow_function_does_not_wait_for_the_usage_to_be_saved():
+def test_the_workflow_function_does_not_wait_for_the_usage_to_be_saved(monkeypatch):
     """If it did, a timeout that came during that write could win in the replay only."""
     agent = Agent(TestModel(), name="prompt", capabilities=[DjangoDurability()])
     has_continued = threading.Event()
 
-    def delay_usage(execute, sql, *args):
-        if "'usage'" in str(sql):
+    change = statements.change
+
+    def delay_usage(name, *args):
+        if name == "update_used_by_agents":
             delayed.append(has_continued.wait(30))
-        return execute(sql, *args)
+        return change(name, *args)
 
     @workflow
     async def ask():
@@ -65,7 +67,7 @@ def test_the_workflow_function_does_not_wait_for_the_usage_to_be_saved():
 
     delayed = []
     run = ask.enqueue()
-    with connection.execute_wrapper(delay_usage):
-        drain()
+    monkeypatch.setattr(statements, "change", delay_usage)
+    drain()
     assert delayed == [True]
     assert run.record.attributes["usage"]["requests"] == 1

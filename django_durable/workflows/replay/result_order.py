@@ -92,7 +92,7 @@ class ResultOrder:
         self._starts = {row.step for row in ended if row.name == ENQUEUE and row.error is None}
         self._undelivered = dict.fromkeys(range(len(ended)))  # in order
         self._journal = journal
-        self._stop = journal.stop  # A callback may need this after the journal is gone.
+        self._is_closed = False  # Once it is closed, a callback may find `journal` and `branches` gone.
         self._numbering = numbering
         self._branches = branches
         self._waiters: list[Waiter] = []  # a heap
@@ -109,6 +109,11 @@ class ResultOrder:
         self.commits = CommitOrder()  # for the results that this execution records
         self.timers = Timers(journal, numbering, branches, self.schedule)
         self.wake_order = WakeOrder(journal, branches, self.timers, self.schedule)
+
+    def close(self) -> None:
+        """Note that the workflow function has ended."""
+        self._is_closed = True
+        self.timers.close()
 
     def has(self, number: int) -> bool:
         """Return whether the history shows that the call with this step number has ended."""
@@ -228,7 +233,7 @@ class ResultOrder:
         return time.monotonic() - self.timers.last_result_at < LONGEST_LOCK_WAIT
 
     def _list_shared_locks(self) -> list[LockWait]:
-        if self._stop.is_ending or self._journal.host.is_dry_run:
+        if self._is_closed or self._journal.stop.is_ending or self._journal.host.is_dry_run:
             return []
         return select_shared(list_lock_waits(self._branches), in_worker=self._journal.host.in_worker)
 
@@ -246,7 +251,7 @@ class ResultOrder:
 
     def _is_endlessly_busy(self, iterations: int) -> bool:
         """Return whether a function that was busy for this many iterations needs a result to become idle."""
-        if iterations % ITERATIONS_TO_REACT == 0 and not self._stop.has_returned:
+        if iterations % ITERATIONS_TO_REACT == 0 and not self._is_closed:
             # anyio keeps cancelling a task that waits for its own cancelled tasks, as asyncio.gather() does.
             return self._branches.count_cancellations() > ITERATIONS_TO_REACT
         return False
