@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from contextlib import nullcontext, suppress
 
 import pytest
@@ -10,6 +11,7 @@ from django.db import DatabaseError, connections, transaction
 from django_durable import retrieve
 from django_durable.tasks import task
 from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.workflows.runtime import hosting
 
 pytestmark = pytest.mark.django_db(databases=["default", "second"], transaction=True)
 calls = []
@@ -22,12 +24,26 @@ def ask(alias, query):
 
 
 @pytest.fixture
-def get_backend(settings):
+def get_backend(settings, monkeypatch):
+    is_idle = threading.Event()
+    clean_up = hosting.clean_up
+
+    def clean_up_and_report(run):
+        clean_up(run)
+        is_idle.set()
+
+    def get_backend(*args):
+        is_idle.clear()
+        backend = retrieve(read_backend.enqueue(*args).id).result(timeout=60)
+        assert is_idle.wait(60)  # The result is stored before the worker has reset the connection.
+        return backend
+
+    monkeypatch.setattr(hosting, "clean_up", clean_up_and_report)
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     calls.clear()
     worker = BackgroundWorker(slots=1)
     worker.start()
-    yield lambda *args: retrieve(read_backend.enqueue(*args).id).result(timeout=60)
+    yield get_backend
     worker.stop()
 
 
