@@ -3,6 +3,8 @@
 `tests/test_compat.py` tests each of them, so it shows what a new release of a dependency has changed. Two
 kinds of use stay with the code that needs them: the internals of a Django class that the package extends or
 builds, such as `SimpleLazyObject` and `TaskResult`, and the private names of optional packages.
+
+`PolicyIndependentLoop` is tested in `tests/stack` instead, because that needs uvloop.
 """
 
 from __future__ import annotations

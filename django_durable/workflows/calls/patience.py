@@ -7,6 +7,7 @@ Each suspension costs a replay, so a run keeps its slot in these cases:
 * A sync workflow calls `recv()` right after `send()`, and probably expects a reply: `get_reply_time()`.
 * A parent awaits many children that are executing: `Patience`. A replay for each would take quadratic time.
 * Another task of an async workflow is still working; see `runtime.tasks`.
+* Such a task is waiting for a lock that other runs may share; see `runtime.lock_waits`.
 
 A wait inside a step, or for the end of an outage, never suspends the run. If it is a wait for a lock or a
 Celery task, `ThreadSlot` decides whether another run may use the slot meanwhile.

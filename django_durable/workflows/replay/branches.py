@@ -69,7 +69,7 @@ class Branches:
     left_for: Wait | None = None
     has_other_timers: bool = False  # whether timers were pending at that point on an async test's loop
     has_lock_waits: bool = False  # whether tasks were waiting for locks that other runs may release
-    stays_until: float = 0.0  # the monotonic time before which its locks needn't be looked at again
+    stays_until: float = 0.0  # the monotonic time until which a wait for a lock postpones the suspension
     at_gate: list[TaskScope] = field(default_factory=list)  # the scopes whose steps may not begin yet
     has_cancelled_task: bool = False
     # For each task whose cancellation came too late for its last call, the error and the number of requests

@@ -169,7 +169,7 @@ class CountingTaskFactory:
         options["context"].run(scope_here.set, own)
         task = self._factory(loop, work, **options)
         if not task.done() and task.get_coro() is not work:
-            # A wrapper that is cancelled before it starts would leave the coroutine looking forgotten.
+            # A wrapper that is cancelled before it starts would cause a "never awaited" warning.
             task.add_done_callback(lambda _: work.close(), context=Context())
         own.runs_in = task
         run.branches.started(task, own)
@@ -237,7 +237,7 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
     if not is_waiting or branches.left_for is not None or context.stop.has_returned:
         return
     context.deliveries.wake_order.leave_all()
-    if time.monotonic() < branches.stays_until:  # Each waiting call polls, but one look serves them all.
+    if time.monotonic() < branches.stays_until:  # Each waiting call polls, but one check is enough.
         return
     # A task that is waiting for a thread may yet make more durable calls. The next poll decides again.
     if context.activity.thread_calls or branches.find_busy(THREAD_WAITS) or _has_timer_soon(context):
