@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import random
 
-from django_durable.claims import usage
-from django_durable.claims.usage import FROM_START, ClaimNumbers, OldestInFlight
+from django_durable.claims.numbers import FROM_START, ClaimNumbers, OldestInFlight
 
 BUCKETS = "abc"
 HISTORIES = 400
@@ -110,7 +109,7 @@ def test_the_cached_oldest_claim_does_not_advance_past_an_uncommitted_claim():
 
 
 def test_the_cache_of_oldest_claim_numbers_is_cleared_when_it_is_full(monkeypatch):
-    monkeypatch.setattr(usage, "MAX_BUCKETS", 3)
+    monkeypatch.setattr("django_durable.claims.numbers.MAX_BUCKETS", 3)
     oldest = OldestInFlight()
     oldest.record_poll(10, frozenset())
     for bucket in "abcd":

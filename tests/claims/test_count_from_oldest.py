@@ -18,9 +18,8 @@ from django.db import connection, transaction
 from django.test import override_settings
 from django.utils import timezone
 
-from django_durable.claims import usage
 from django_durable.claims.claimer import Claimer, ClaimResult
-from django_durable.claims.usage import FROM_START, ClaimNumbers, OldestInFlight
+from django_durable.claims.numbers import FROM_START, ClaimNumbers, OldestInFlight
 from django_durable.database import sql, statements
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.models.claim import NO_KEYS
@@ -40,7 +39,7 @@ FEW = 400  # buffers of a claim that takes one row; its counts alone would walk 
 
 @pytest.fixture(autouse=True)
 def _each_claim_looks(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(usage, "POLL_INTERVAL", 0.0)
+    monkeypatch.setattr("django_durable.claims.numbers.POLL_INTERVAL", 0.0)
 
 
 class Counted(History):
@@ -172,7 +171,7 @@ def test_claim_numbers_are_not_cached_if_the_sequence_preallocates_values():
 
 
 def test_claim_numbers_are_read_only_once_per_interval(monkeypatch):
-    monkeypatch.setattr(usage, "POLL_INTERVAL", 3600.0)
+    monkeypatch.setattr("django_durable.claims.numbers.POLL_INTERVAL", 3600.0)
     assert known_of_ten().build_poll() == []
 
 

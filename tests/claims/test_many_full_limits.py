@@ -11,7 +11,8 @@ from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
 from django_durable.claims import usage
-from django_durable.claims.usage import OldestInFlight, build_count_params
+from django_durable.claims.numbers import OldestInFlight
+from django_durable.claims.usage import build_count_params
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.planner.limits import QueueLimits, limit_bucket
 from tests.claims.claimers import claimer_of

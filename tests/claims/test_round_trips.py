@@ -11,7 +11,6 @@ from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
-from django_durable.claims import usage
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue
 from tests.factories import WorkflowFactory
@@ -47,7 +46,7 @@ def claim(claimer: Claimer, slots: int) -> tuple[int, int]:
 def test_claiming_woken_and_queued_runs_takes_the_expected_round_trips(
     monkeypatch, of_queue, of_keys, round_trips
 ):
-    monkeypatch.setattr(usage, "POLL_INTERVAL", 0.0)
+    monkeypatch.setattr("django_durable.claims.numbers.POLL_INTERVAL", 0.0)
     Queue.objects.set("default", **of_queue)
     if of_keys:
         Limit.objects.set("k*", **of_keys)

@@ -11,8 +11,9 @@ import pytest
 from django.db import connection, connections, transaction
 
 from django_durable import send
+from django_durable.claims.numbers import OldestInFlight
 from django_durable.claims.rates import StartRequest, oldest_waiters, take_start
-from django_durable.claims.usage import OldestInFlight, UsageCounter
+from django_durable.claims.usage import UsageCounter
 from django_durable.database import statements
 from django_durable.models import Message, WorkflowStatus
 from django_durable.models.limit import Limit, RateWaiter
@@ -108,7 +109,7 @@ def count_entries_after_many_uses(use, index):
 
 @pytest.fixture
 def oldest(monkeypatch):
-    monkeypatch.setattr("django_durable.claims.usage.POLL_INTERVAL", 0)
+    monkeypatch.setattr("django_durable.claims.numbers.POLL_INTERVAL", 0)
     return OldestTurns("default")
 
 

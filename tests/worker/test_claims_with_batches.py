@@ -11,7 +11,6 @@ from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
-from django_durable.claims import usage
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.runs.writes import Ending
@@ -36,7 +35,7 @@ LIMITS = {
 @pytest.fixture(autouse=True)
 def clock(monkeypatch, settings) -> StillClock:
     settings.DURABLE = {"CURSORS": "never"}
-    return StillClock(monkeypatch, *POLLING, "claims.usage", "claims.claimer")
+    return StillClock(monkeypatch, *POLLING, "claims.numbers", "claims.claimer")
 
 
 class Worker(Watch):
@@ -109,7 +108,7 @@ def test_a_lock_on_the_queues_row_does_not_delay_writing_a_runs_outcome():
 
 
 def test_a_finished_run_still_counts_toward_the_limit_if_saving_its_result_is_rolled_back(monkeypatch):
-    monkeypatch.setattr(usage, "POLL_INTERVAL", 0.0)
+    monkeypatch.setattr("django_durable.claims.numbers.POLL_INTERVAL", 0.0)
     LIMITS["concurrency"]()
     worker = Worker()
     worker.end_run()

@@ -13,8 +13,9 @@ from django.db.models import Count, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from django_durable.claims.numbers import OldestInFlight
 from django_durable.claims.rates import seconds_to_next_start
-from django_durable.claims.usage import OldestInFlight, UsageCounter
+from django_durable.claims.usage import UsageCounter
 from django_durable.core.states import Status
 from django_durable.database.statements import aware
 from django_durable.models import Executor, Queue, WorkflowStatus

@@ -17,8 +17,9 @@ from django.utils.translation import ngettext
 
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.claims.limited import LimitedClaim
+from django_durable.claims.numbers import OldestInFlight
 from django_durable.claims.readers import FrontReader
-from django_durable.claims.usage import OldestInFlight, UsageCounter
+from django_durable.claims.usage import UsageCounter
 from django_durable.conf import settings
 from django_durable.core.durations import in_whole_units
 from django_durable.core.record_names import CURSOR

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 
-from django_durable.claims.usage import ClaimNumbers
+from django_durable.claims.numbers import ClaimNumbers
 from django_durable.database import statements
 from django_durable.worker.maintenance.timers import BATCH
 
@@ -20,7 +20,7 @@ class OldestTurns:
 
     def __init__(self, using: str) -> None:
         # A key's lowest position never decreases, because an ordered run takes a new one from this sequence
-        # whenever it joins the line (claims.usage has the same proof for claim numbers). Other kinds of keys
+        # whenever it joins the line (claims.numbers has the same proof for claim numbers). Other kinds of keys
         # aren't tracked, because their runs can join with an old position.
         self._numbers = ClaimNumbers(using, "durable_line_seq")
         self.server: int | None = None  # where the positions were read; another server may have lost commits
