@@ -15,6 +15,7 @@ SLOW = (
     "claims/test_count_from_oldest.py",
     "claims/test_cursor_passes.py",
     "claims/test_many_full_limits.py",
+    "claims/test_sleeping_runs.py",
     "claims/test_when_to_use_cursors.py",
     "database/test_misleading_statistics.py",
     "database/test_plans.py",

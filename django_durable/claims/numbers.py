@@ -5,8 +5,8 @@ starts at the lowest number that may still be in use, and so skips the dead inde
 """
 
 # A run keeps its number for exactly as long as it counts toward limits, which can include time spent waiting.
-# If it returns to the queue, it loses the number, and gets a new one when it is next claimed. Its queue and
-# limit key never change while it has the number.
+# If it returns to the queue, it loses the number, and gets a new one when it is next claimed. Its queue,
+# partition and limit key never change while it has the number.
 #
 # Each queue and limit key (a *bucket*) has a *bound* at which its counts start, its *oldest* number. No run
 # of the bucket with a lower number is in progress (*in flight*), or ever will be. Proof:

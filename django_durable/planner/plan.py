@@ -89,7 +89,7 @@ class Planner:
         A fair queue favours the groups with the fewest runs in progress (`busy`). Ties go to the groups that
         haven't been `served` recently.
         """
-        self._line = RankedLine(capacity, busy or {}, fair, served)
+        self._line = RankedLine(capacity, {} if busy is None else busy, fair, served)
         self._reading = ReadProgress()
         self._reading.recount(self._line.full)
         self._new: list[Candidate] = []
@@ -134,10 +134,12 @@ class Planner:
     def recount(self, capacity: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
         """Update the free capacity, each group's number of runs in progress (`busy`), or both."""
         line = self._line
-        line.recount(capacity or line.capacity, line.busy if busy is None else busy)
-        self._reading.recount(line.full)
-        if busy is not None:
+        if busy is None:
+            busy = line.busy
+        if busy is not line.busy:
             self._loaded = None
+        line.recount(capacity or line.capacity, busy)
+        self._reading.recount(line.full)
         self._ranking = None
 
     def taken(self, ids: Iterable[str]) -> None:

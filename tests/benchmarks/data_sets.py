@@ -33,6 +33,7 @@ class DataSet:
     limits: dict[str, Any] = field(default_factory=dict)
     limited: tuple[str, ...] = ()  # keys with max_running 1
     running: tuple[tuple[str, int], ...] = ()  # keys or partitions, and how many runs of each are in flight
+    sleepers: int = 0  # sleeping runs, one for each of the first keys or partitions named "s0", "s1", …
     main_layout: str = "mixed"
 
     def load(self, order: str, layout: str, n: int) -> None:
@@ -52,9 +53,16 @@ class DataSet:
             names = [name for name, count in self.running for _ in range(count)]
             column = "partition_key" if self.limits else "limit_key"
             cursor.execute(LOAD_RUNNING.format(queue=QUEUE, column=column), [names])
+            load_sleepers(self.sleepers, column)
             cursor.execute("VACUUM (FREEZE, ANALYZE) durable_workflow_status")
             cursor.execute("VACUUM ANALYZE durable_queue, durable_limit, durable_rate_start")
             cursor.execute("CHECKPOINT")
+
+
+def load_sleepers(count: int, column: str = "partition_key", groups: int | None = None) -> None:
+    """Add sleeping runs that count toward limits. By default, each has a group of its own."""
+    with connection.cursor() as cursor:
+        cursor.execute(LOAD_SLEEPING.format(queue=QUEUE, column=column), [groups or count, count])
 
 
 def _part(layout: str, n: int, share: int, inside: str, outside: str) -> str:
@@ -144,6 +152,8 @@ DATA_SETS = (
         running=_runs("p", range(0, 5000, 2), 1),
     ),
     DataSet("no-limits", DEFAULT),
+    DataSet("100k-sleepers", FAIR, key=_spread("s", 400), sleepers=100_000),
+    DataSet("5k-sleeping-groups", FAIR, key=_spread("s", 5000), sleepers=5000),
 )
 
 
@@ -173,4 +183,15 @@ SELECT
     gen_random_uuid(), gen_random_uuid(), nextval('durable_claim_seq'), now(),
     0, 1, 1, now(), now(), '[[], {{}}]', 'json', '{{}}', '{{}}', false
 FROM unnest(%s::text[]) WITH ORDINALITY AS given (name, number)
+"""
+LOAD_SLEEPING = """
+INSERT INTO durable_workflow_status (
+    id, name, status, queue, priority, seq, {column}, claim_seq, started_at, wake_at,
+    attempt, max_attempts, claims, created_at, updated_at, input, serialization, attributes, headers, awaited
+)
+SELECT
+    'sleeper-' || i, 'benchmark', 'WAITING', '{queue}', 0, nextval('durable_line_seq'), 's' || mod(i, %s),
+    nextval('durable_claim_seq'), now(), now() + interval '7 days',
+    0, 1, 0, now(), now(), '[[], {{}}]', 'json', '{{}}', '{{}}', false
+FROM generate_series(0, %s - 1) AS i
 """

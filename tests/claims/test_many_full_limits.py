@@ -11,8 +11,8 @@ from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
 from django_durable.claims import usage
+from django_durable.claims.in_flight import InFlight
 from django_durable.claims.numbers import OldestInFlight
-from django_durable.claims.usage import build_count_params
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.planner.limits import QueueLimits, limit_bucket
 from tests.claims.claimers import claimer_of
@@ -157,8 +157,9 @@ class TestKeys:
 
 class TestPartitions:
     def named(self, **limits: int) -> set[str | None]:
-        counted = build_count_params(HERE, ME, OldestInFlight())
-        return set(usage.full_partitions(QueueLimits(**limits), counted, "default"))
+        in_flight = InFlight(HERE, QueueLimits(**limits), ME, OldestInFlight())
+        usage.UsageCounter(in_flight, 1, using="default")
+        return set(in_flight.list_full_partitions())
 
     def test_full_partitions_are_found_whatever_their_names_including_the_null_partition(self):
         names = [None, *STRANGE]
@@ -168,9 +169,7 @@ class TestPartitions:
 
     def test_the_null_partition_is_found_when_it_is_the_only_full_one(self):
         load_rows([running(None, 1, of_key=False)])
-        assert usage.full_partitions(
-            QueueLimits(partition_concurrency=1), build_count_params(HERE, ME, OldestInFlight()), "default"
-        ) == [None]
+        assert self.named(partition_concurrency=1) == {None}
 
     def test_a_partition_is_full_when_it_reaches_its_global_or_its_per_worker_concurrency(self):
         load_rows(
@@ -199,7 +198,4 @@ class TestPartitions:
         with CaptureQueriesContext(connection) as sent:
             claims = claimer_of(world).claim(HERE, world.slots)
         assert [run.id for run in claims.runs] == ["free0", "free1", "free2"] == world.expected()
-        assert times("AS full_one", sent) == 1
-        assert (
-            times("coalesce(w.partition_key, '') IN", sent) == 1
-        )  # of the first window: the others run nothing
+        assert times("WITH TIES", sent) == 1

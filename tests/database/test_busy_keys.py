@@ -11,6 +11,7 @@ import pytest
 from django.db import connection, connections, transaction
 
 from django_durable import send
+from django_durable.claims.in_flight import InFlight
 from django_durable.claims.numbers import OldestInFlight
 from django_durable.claims.rates import StartRequest, oldest_waiters, take_start
 from django_durable.claims.usage import UsageCounter
@@ -64,9 +65,8 @@ def wait_for_rate(key):
     request = StartRequest(key, 1, "step", str(uuid4()), None)
     assert take_start(request, "default").due is not None
     RateWaiter.objects.filter(call=request.call).delete()
-    UsageCounter(
-        "default", QueueLimits(any_keys=True), 1, executor=uuid4(), using="default", oldest=OldestInFlight()
-    ).read([key], [])
+    in_flight = InFlight("default", QueueLimits(any_keys=True), uuid4(), OldestInFlight())
+    UsageCounter(in_flight, 1, using="default").read([key], [])
 
 
 def count_entries(use, key):

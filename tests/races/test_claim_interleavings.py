@@ -32,6 +32,7 @@ from django_durable.models import RateStart, WorkflowStatus
 from django_durable.planner import plan as plan_module
 from tests.races.stage import PATIENCE, Stage, empty_tables
 from tests.support import oracle
+from tests.support.counting import WAYS, count_by
 from tests.support.queue_world import HERE, QueueWorld, random_world
 from tests.support.sizes import size
 
@@ -69,7 +70,7 @@ class Account:
         rows = [row.candidate for row in world.ready() if row.id not in taken_by_others - held_rows]
         served = plan._line._served
         return oracle.rank(
-            rows, counter.capacity, counter.usage.busy, counter.limits.fair, held=held_rows, served=served
+            rows, counter.capacity, counter.busy, counter.limits.fair, held=held_rows, served=served
         )
 
 
@@ -161,6 +162,7 @@ def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
     monkeypatch.setattr(readers, "STRETCH", rng.choice([1, 10, 500]))
     monkeypatch.setattr(readers, "GROUPS_PER_STEP", rng.choice([1, 5, 128]))
     monkeypatch.setattr(usage, "MANY_FULL", rng.choice([1, 2, 20]))
+    count_by(rng.choice(list(WAYS)), monkeypatch.setattr)
 
 
 def claim(world: QueueWorld, executor: int = 1) -> Account:

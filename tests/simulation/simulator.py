@@ -24,6 +24,7 @@ from tests.simulation.runtime import Runtime
 from tests.simulation.scheduler import Scheduler
 from tests.simulation.server import Server
 from tests.simulation.world import World
+from tests.support.counting import WAYS, count_by
 
 Line = tuple[float, str, str]  # when, who, what
 
@@ -70,6 +71,7 @@ class Simulator:
     def run(self, seed: int, features: Sequence[str] = ()) -> Result:
         scheduler = Scheduler(random.Random(seed))
         self.runtime.reset(seed)
+        count_by(list(WAYS)[seed % len(WAYS)])
         self.server.reset()
         world = World(self.server, scheduler, features)
         self._logger.handlers = [world]

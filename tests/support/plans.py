@@ -14,10 +14,8 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from tests.support.plan_budgets import EXPECTED, QUEUE, Wanted
-from tests.support.sizes import size
+from tests.support.plan_budgets import EXPECTED, QUEUE, ROWS, Wanted
 
-ROWS = size(25_000, thorough=100_000)
 PINNED, PRUNED = "pinned horizon", "pinned horizon, pruned"
 UNANALYZED = "no statistics"
 JOINED = "\x1f"

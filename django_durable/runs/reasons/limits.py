@@ -13,6 +13,7 @@ from django.db.models import Count, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from django_durable.claims.in_flight import InFlight
 from django_durable.claims.numbers import OldestInFlight
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.claims.usage import UsageCounter
@@ -53,9 +54,8 @@ class FullLimits:
         self.using = using
         self.limits = queue.as_limits
         # Count as an idle worker would if it tried to claim the runs.
-        self.counter = UsageCounter(
-            queue.name, self.limits, MANY_SLOTS, executor=NO_EXECUTOR, using=using, oldest=OldestInFlight()
-        )
+        in_flight = InFlight(queue.name, self.limits, NO_EXECUTOR, OldestInFlight())
+        self.counter = UsageCounter(in_flight, MANY_SLOTS, using=using)
         self.counter.read({run.limit_key for run in runs}, {run.partition_key for run in runs})
         self.capacity = self.counter.capacity
         self._reasons: dict[tuple[str, str | None], list[Reason]] = {}

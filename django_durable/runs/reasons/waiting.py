@@ -16,6 +16,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from django_durable.claims.identity import WorkerIdentity
+from django_durable.claims.in_flight import InFlight
 from django_durable.claims.limited import LimitedClaim
 from django_durable.claims.numbers import OldestInFlight
 from django_durable.claims.readers import FrontReader
@@ -294,9 +295,8 @@ def _next_to_start(queue: str, paused: Sequence[str], using: str) -> list[str]:
     found = statements.fetch("select_queues_with_work", {"queues": [queue], **ready}, using)
     if not found or (limits := QueueLimits(*found[0][1:])).paused:
         return []
-    counter = UsageCounter(
-        queue, limits, SLOTS, executor=IDLE_WORKER.executor, using=using, oldest=OldestInFlight()
-    )
+    in_flight = InFlight(queue, limits, IDLE_WORKER.executor, OldestInFlight())
+    counter = UsageCounter(in_flight, SLOTS, using=using)
     reader = FrontReader(WorkflowStatus.objects.db_manager(using).claim(queue, ready))
     reader.prefetch(SLOTS)
     return [row.id for row in LimitedClaim(reader, counter).preview().plan]

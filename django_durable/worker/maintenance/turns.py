@@ -20,8 +20,8 @@ class OldestTurns:
 
     def __init__(self, using: str) -> None:
         # A key's lowest position never decreases, because an ordered run takes a new one from this sequence
-        # whenever it joins the line (claims.numbers has the same proof for claim numbers). Other kinds of keys
-        # aren't tracked, because their runs can join with an old position.
+        # whenever it joins the line (claims.numbers has the same proof for claim numbers). Other kinds of
+        # keys aren't tracked, because their runs can join with an old position.
         self._numbers = ClaimNumbers(using, "durable_line_seq")
         self.server: int | None = None  # where the positions were read; another server may have lost commits
 
