@@ -10,7 +10,6 @@ from types import NoneType
 from typing import Any
 
 from django.db import Error
-from django.db.models import Count
 from prometheus_client import REGISTRY, CollectorRegistry, Counter, Histogram, start_http_server
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.multiprocess import MultiProcessCollector
@@ -20,8 +19,8 @@ from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLo
 from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.instrumentation import Span, subscribe
-from django_durable.models import Executor, Limit, WorkflowStatus
-from django_durable.models.limit import count_pattern_usage
+from django_durable.models import Executor, Limit
+from django_durable.models.limit import count_pattern_usage, count_usage, read_limits
 from django_durable.models.pause import read_pauses
 from django_durable.models.schedule import Schedule
 from django_durable.runs.stats import MAX_COUNTED, count_unfinished, queues_at_work
@@ -122,11 +121,13 @@ def _collect_limits(using: str) -> Iterator[Metric]:
 
     Queued runs aren't reported, because counting them would require a scan of the whole backlog.
     """
-    in_flight = WorkflowStatus.objects.using(using).filter(limit_key__isnull=False, claim_seq__isnull=False)
-    runs = dict(in_flight.order_by().values_list("limit_key").annotate(runs=Count("*")))
     running = _gauge("limit_key_running_runs", "Runs that count toward the limit.", "limit_key")
     limit = _gauge("limit_key_limit_runs", "The key's concurrency limit across all queues.", "limit_key")
     limits = Limit.objects.using(using).values_list("key", "max_running", "pattern")[:MAX_LIMITS]
+    exact = read_limits(
+        [key for key, most, is_pattern in limits if most is not None and not is_pattern], using
+    )
+    runs = {key: use.fleet for key, use in count_usage(exact.values(), using).items()}
     of_patterns = count_pattern_usage({key for key, _, is_pattern in limits if is_pattern}, {}, using)
     runs |= {key: busiest for key, (busiest, _, _) in of_patterns.items()}
     for key, most, _ in limits:

@@ -48,7 +48,6 @@ from django_durable.planner.limits import (
     ScopeLimits,
     ScopeUsage,
     limit_bucket,
-    limited_keys,
     validate_period,
 )
 
@@ -137,15 +136,11 @@ def count_pattern_usage(
     """
     if not patterns:
         return {}
-    runs = WorkflowStatus.objects.using(using).filter(claim_seq__isnull=False, limit_key__isnull=False)
-    buckets = RateStart.objects.using(using).values_list("bucket", flat=True).distinct()
-    keys = {*runs.order_by().values_list("limit_key", flat=True).distinct(), *limited_keys(buckets), *queued}
-    limits = {key: limit for key, limit in read_limits(keys, using).items() if limit.source in patterns}
-    found = dict.fromkeys(patterns, (0, 0, 0))
-    for key, use in count_usage(limits.values(), using).items():
-        running, starts, waiting = found[pattern := str(limits[key].source)]
-        found[pattern] = max(running, use.fleet), max(starts, use.starts), waiting + queued.get(key, 0)
-    return found
+    waiting: Counter[str | None] = Counter()
+    for key, limit in read_limits(queued, using).items():
+        waiting[limit.source] += queued[key]
+    rows = statements.fetch("select_usage_of_patterns", {"patterns": text_array(patterns)}, using)
+    return {pattern: (running, starts, waiting[pattern]) for pattern, running, starts in rows}
 
 
 def count_waiting_steps(using: str, *, by_limit: bool = False) -> Counter[str]:

@@ -1,20 +1,32 @@
-"""Measures the cost of sleeping workflows on one worker, and how late they wake."""
+"""Measures the cost of sleeping workflows for a worker and for monitoring, and how late they wake."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Sequence
+from datetime import timedelta
 from statistics import median
 from typing import Any
+from uuid import uuid4
 
+from django.conf import settings
+from django.contrib.auth.models import User
 from django.db import connection
+from django.test import Client
 
-from django_durable import send
+from django_durable import health, send
+from django_durable.claims.claimer import Claimer
 from django_durable.core.states import Status
-from django_durable.models import Queue, WorkflowStatus
+from django_durable.database.statements import ClockTimestamp
+from django_durable.metrics import Fleet
+from django_durable.models import Limit, Queue, WorkflowStatus
 from tests.benchmarks.bodies import long_lived, long_lived_async, parent, sleeper
+from tests.benchmarks.claim import timed
 from tests.benchmarks.crew import rest, rss_mb, until, workers
+from tests.benchmarks.data_sets import load_sleepers
+from tests.benchmarks.pinned import end
 from tests.benchmarks.report import Report
+from tests.factories import ExecutorFactory
 
 SLEEPERS = 100_000
 ON_TIME = 200
@@ -22,12 +34,22 @@ SLOTS = 20
 IDLE = 10.0
 REPORTED_AFTER = 11.0  # seconds until an idle session has reported its earlier transactions
 WAKES = 9
+ROUNDS = 15
+# The options of the queue, and the column in which each sleeping run has a value of its own.
+QUEUES = {
+    "fair": ({"fair": True}, "partition_key"),
+    "partition_concurrency": ({"partition_concurrency": 2}, "partition_key"),
+    "worker_concurrency": ({"worker_concurrency": 5}, "partition_key"),
+    "pattern": ({}, "limit_key"),
+}
 
 
 def run(quick: bool, only: Sequence[str]) -> Report:
     report = Report("sleepers")
     if not only or "asleep" in only:
         _asleep(report, SLEEPERS // (20 if quick else 1))
+    if not only or "beside" in only:
+        _beside(report, SLEEPERS // (20 if quick else 1))
     if not only or "parents" in only:
         _parents(report)
     if not only or "histories" in only:
@@ -70,6 +92,57 @@ def _lateness() -> list[float]:
         return sorted(float(late) for (late,) in cursor.fetchall())
 
 
+def _beside(report: Report, count: int) -> None:
+    """The time of a claim and of the monitoring, without sleeping runs and beside many."""
+    settings.ALLOWED_HOSTS = ["testserver"]
+    client = Client()
+    client.force_login(User.objects.create_superuser("admin"))
+
+    def get(address: str) -> None:
+        if (status := client.get(address).status_code) != 200:
+            raise RuntimeError(f"{address} answered {status}")
+
+    readers = {
+        "overview_ms": lambda: get("/admin/durable/"),
+        "runs_ms": lambda: get("/admin/durable/workflowstatus/"),
+        "limits_ms": lambda: get("/admin/durable/limit/"),
+        "health_ms": health.problems,
+        "metrics_ms": lambda: list(Fleet().collect()),
+    }
+    for name, (options, column) in QUEUES.items():
+        for sleepers in (0, count):
+            _empty()
+            Queue.objects.update(**options)
+            if name == "pattern":
+                Limit.objects.set("s*", concurrency=2, pattern=True)
+            load_sleepers(sleepers, column)
+            with connection.cursor() as cursor:
+                cursor.execute("VACUUM ANALYZE")
+                cursor.execute("CHECKPOINT")
+            report.add("claim_ms", _claim_seconds(column) * 1000, "ms", queue=name, sleepers=sleepers)
+            # Monitoring has the most to do if it must explain why a run is still queued.
+            ExecutorFactory.create(lease_expires_at=ClockTimestamp() + timedelta(hours=1))
+            queued = sleeper.using(**{column: "s0"}).enqueue(0)
+            WorkflowStatus.objects.filter(pk=queued.id).update(
+                updated_at=ClockTimestamp() - timedelta(hours=1)
+            )
+            for measure, read in readers.items():
+                seconds = median(timed(read)[0] for _ in range(ROUNDS))
+                report.add(measure, seconds * 1000, "ms", queue=name, sleepers=sleepers)
+
+
+def _claim_seconds(column: str) -> float:
+    claimer = Claimer(uuid4(), "default")
+    times = []
+    for number in range(ROUNDS):
+        sleeper.using(**{column: f"s{number}"}).enqueue(0)
+        claimer.queues_with_work(["default"])
+        seconds, (claimed,) = timed(lambda: claimer.claim("default", SLOTS).runs)
+        end([claimed.id])
+        times.append(seconds)
+    return median(times)
+
+
 def _parents(report: Report) -> None:
     """A family of parents that wait for each other, on one slot."""
     _empty()
@@ -100,7 +173,8 @@ def _wake_seconds(body: Any, count: int) -> float:
 def _empty() -> None:
     with connection.cursor() as cursor:
         cursor.execute("TRUNCATE durable_workflow_status, durable_step_output, durable_executor")
-    Queue.objects.get_or_create(name="default")
+        cursor.execute("TRUNCATE durable_queue, durable_limit")
+    Queue.objects.create(name="default")
 
 
 def _count(status: str) -> int:

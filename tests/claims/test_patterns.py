@@ -20,6 +20,7 @@ from django_durable.models import Limit, RateStart
 from django_durable.planner.limits import QueueLimits
 from django_durable.testing import drain, shift
 from django_durable.worker.maintenance.retention import Pruner
+from tests.benchmarks.data_sets import load_sleepers
 from tests.claims.claimers import claimer_of
 from tests.management.test_durable_limits import durable_limits
 from tests.support.queue_world import HERE, PEER, QueueWorld, Row, load_rows
@@ -28,6 +29,7 @@ from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
 
+SCANS = "SELECT sum(seq_scan + idx_scan) FROM pg_stat_xact_user_tables"
 ENTRIES_READ = """
 SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid))::bigint
 FROM pg_index WHERE indrelid = 'durable_workflow_status'::regclass
@@ -114,6 +116,31 @@ class TestDisplay:
 
         assert get_usage() == {"c:*": (2, 2, 4), "c:9": (3, 3, 1)}
         assert get_usage(["c:1", "c:2", "d"]) == {"c:1": (2, 1, 0), "c:2": (2, 2, 2)}
+
+    def test_a_pattern_reports_only_the_keys_that_it_applies_to(self):
+        for pattern, most in (("*", 1), ("c:*", 2), ("c:1*", 3), ("unused*", 1)):
+            Limit.objects.set(pattern, rate_limit=most, rate_period=60, pattern=True)
+        Limit.objects.set("c:19", rate_limit=4, rate_period=60)
+        enqueue("d", "c:2", "c:11", "c:19")
+        claim_by_key()
+        usage = {use.key: (use.running, use.starts, use.waiting) for use in Limit.objects.in_use()}
+        assert usage == {
+            "*": (1, 1, 3),
+            "c:*": (2, 2, 2),
+            "c:1*": (3, 3, 1),
+            "c:19": (4, 4, 0),
+            "unused*": (0, 0, 0),
+        }
+
+    def test_the_usage_of_a_pattern_needs_no_lookup_for_each_key(self):
+        Limit.objects.set("*", concurrency=2, pattern=True)
+        Limit.objects.set("s*", concurrency=2, pattern=True)
+        load_sleepers(1000, "limit_key")
+        with connection.cursor() as cursor:
+            (before,) = cursor.execute(SCANS).fetchone()
+            assert {use.key: use.running for use in Limit.objects.in_use()} == {"*": 0, "s*": 1}
+            (after,) = cursor.execute(SCANS).fetchone()
+        assert after - before < 100
 
     def test_the_limits_command_marks_pattern_limits(self, queued):
         assert "c:*: a pattern" in durable_limits("list")
