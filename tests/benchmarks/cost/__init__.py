@@ -1,9 +1,10 @@
-"""What a run costs the database, in counts that hardly depend on the machine. It needs PostgreSQL 15.
+"""What a run costs, in counts that hardly depend on the machine. It needs PostgreSQL 15.
 
 The parts, which can be named on the command line:
 
     trickle       round trips and WAL of one run every 1.25 s on one worker, including its idle traffic
     fleet         the same for a job on 16 workers
+    calls         a worker's Python calls and round trips for a task or a step, also in the previous release
     distant       round trips in a row under a concurrency limit, with 20 ms of latency each way
     connections   connections opened for each task, at five tasks a second
     pruning       buffers that a worker reads to prune nothing, beside 100,000 runs that are kept

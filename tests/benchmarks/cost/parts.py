@@ -9,19 +9,24 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from itertools import pairwise
-from statistics import mean
-from typing import Any
+from pathlib import Path
+from statistics import mean, mode
+from typing import Any, NamedTuple
 
 import psycopg
+import pytest
 from django.db import connection, transaction
 
 from django_durable.models import Queue, WorkflowStatus
 from tests.benchmarks.cost.proxy import CountingProxy
-from tests.benchmarks.cost.workflows import job, parent, query_task
-from tests.benchmarks.crew import rest, start_worker, until, workers
+from tests.benchmarks.cost.workflows import empty_task, job, parent, query_task, steps
+from tests.benchmarks.crew import ROOT, rest, start_worker, until, workers
 from tests.benchmarks.report import Report
+from tests.releases import old_code
 
 SETTINGS = "tests.benchmarks.cost.settings"
+COUNTING_SETTINGS = "tests.benchmarks.cost.counting_settings"
+SHORT_GAP = 0.1  # seconds in which a worker finishes a task and comes to rest
 GAP = 1.25  # seconds between the runs of a trickle; eight of them span one period of a worker's idle traffic
 FLEET = 16
 LATENCY = 0.02
@@ -41,6 +46,13 @@ BUFFERS = """
     FROM pg_statio_user_tables
 """
 SESSIONS = "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'"
+
+
+class Mark(NamedTuple):
+    """What a body has recorded."""
+
+    time: float
+    calls: float  # that its worker has made so far, if it counts them
 
 
 class Bench:
@@ -63,17 +75,20 @@ class Bench:
         return self.direct.execute(query, params or None).fetchone()[0]
 
     @contextmanager
-    def serving(self, count: int = 1) -> Iterator[None]:
-        with workers(count, settings=SETTINGS):
+    def serving(self, count: int = 1, settings: str = SETTINGS) -> Iterator[None]:
+        with workers(count, settings=settings):
             until(lambda: self.ask("SELECT count(*) FROM durable_executor") == count, 300)
             rest(2.0)
             yield
 
     def wait_for(self, count: int) -> list[float]:
         """Wait until this many more bodies have recorded their time, and return those times."""
+        return [mark.time for mark in self.read_marks(count)]
+
+    def read_marks(self, count: int) -> list[Mark]:
         lines: list[str] = []
         until(lambda: lines.extend(self.times.readlines()) or len(lines) >= count, 120)
-        return sorted(map(float, lines))
+        return sorted(Mark(*map(float, line.split())) for line in lines)
 
     def trickle(self, function: Any, count: int, gap: float = GAP) -> list[tuple[float, float]]:
         """Enqueue runs one by one. Return when each was enqueued, and the time that its body recorded."""
@@ -106,6 +121,43 @@ def trickle(bench: Bench) -> None:
 def fleet(bench: Bench) -> None:
     with bench.serving(FLEET):
         bench.count_round_trips(f"a job with {FLEET} workers", job)
+
+
+def calls(bench: Bench) -> None:
+    count_calls(bench, "checkout", ROOT)
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            source = old_code.extract(Path(folder))
+        except pytest.skip.Exception as reason:
+            print(f"The comparison {reason}.")
+        else:
+            count_calls(bench, old_code.PREVIOUS, source)
+
+
+def count_calls(bench: Bench, version: str, source: Path) -> None:
+    """Report what a worker does from one task or step to the next.
+
+    They execute one at a time, because the sizes of batches would depend on timing. The most common count
+    leaves out the worker's warm-up and its periodic work.
+    """
+    count = bench.runs * 4
+    loads: dict[str, list[Mark]] = {}
+    os.environ["BENCH_SOURCE"] = str(source)
+    with bench.serving(settings=COUNTING_SETTINGS):
+        for load, function in {"an empty task": empty_task, "a task with one query": query_task}.items():
+            loads[load] = []
+            for _ in range(count):
+                function.enqueue()
+                loads[load] += bench.read_marks(1)
+                rest(SHORT_GAP)
+        for load, is_atomic in {"an empty step": False, "an atomic step with one insert": True}.items():
+            steps.enqueue(count, is_atomic)
+            loads[load] = bench.read_marks(count)
+    for load, marks in loads.items():
+        made = [end.calls - start.calls for start, end in pairwise(marks)]
+        trips = [bench.proxy.count_between(start.time, end.time) for start, end in pairwise(marks)]
+        bench.report.add(load, mode(made), "Python calls", version=version)
+        bench.report.add(load, mode(trips), "round trips", version=version)
 
 
 def distant(bench: Bench) -> None:
@@ -169,7 +221,7 @@ def add_history(bench: Bench) -> None:
     bench.direct.execute(f"VACUUM ANALYZE {table}")
 
 
-PARTS = {part.__name__: part for part in (trickle, fleet, distant, connections, pruning)}
+PARTS = {part.__name__: part for part in (trickle, fleet, calls, distant, connections, pruning)}
 
 
 def measure(names: Sequence[str], runs: int) -> Report:

@@ -30,6 +30,9 @@ class CountingProxy:
         self.port = self._listener.getsockname()[1]
         threading.Thread(target=self._accept, daemon=True).start()
 
+    def count_between(self, start: float, end: float) -> int:
+        return sum(start <= trip.sent_at < end for trip in self.round_trips)
+
     def count_in_a_row(self, start: float, end: float) -> int:
         """Return the length of the longest chain of round trips that lie between two instants."""
         count = 0

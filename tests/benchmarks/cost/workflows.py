@@ -7,13 +7,14 @@ import time
 
 from django.contrib.auth.models import Group
 
-from django_durable import workflow
+from django_durable import step, workflow
 from django_durable.tasks import task
+from tests.benchmarks.cost import counter
 
 
 def record_time() -> None:
     with open(os.environ["BENCH_TIMES"], "a") as file:
-        print(time.time(), file=file)
+        print(time.time(), counter.read(), file=file)
 
 
 @workflow(name="cost.job")
@@ -36,3 +37,27 @@ def query_task(seconds: float = 0) -> None:
     Group.objects.exists()
     time.sleep(seconds)
     record_time()
+
+
+@task
+def empty_task() -> None:
+    record_time()
+
+
+@step
+def empty_step(number: int) -> int:
+    record_time()
+    return number
+
+
+@step(atomic=True)
+def insert_step(number: int) -> None:
+    Group.objects.create(name=f"{number} {time.time()}")
+    record_time()
+
+
+@workflow(name="cost.steps")
+def steps(count: int, is_atomic: bool) -> None:
+    function = insert_step if is_atomic else empty_step
+    for number in range(count):
+        function(number)
