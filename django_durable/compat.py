@@ -409,6 +409,14 @@ def needs_rollback(connection: BaseDatabaseWrapper) -> bool:
     return connection.needs_rollback
 
 
+def may_have_state_to_roll_back(connection: BaseDatabaseWrapper) -> bool:
+    """Return whether `rollback()` may have an effect even if the server has no transaction open."""
+    is_custom = type(connection).__module__ != "django.db.backends.postgresql.base"
+    return (
+        is_custom or connection.errors_occurred or connection.needs_rollback or bool(connection.run_on_commit)
+    )
+
+
 def atomic_as_test_case(using: str) -> transaction.Atomic:
     """Return a `transaction.atomic()` block that Django treats like the one that wraps a TestCase.
 

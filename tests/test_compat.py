@@ -454,6 +454,24 @@ def test_inspect_query_reports_which_sql_features_a_queryset_uses(queryset, feat
     assert {name for name, is_used in compat.inspect_query(queryset)._asdict().items() if is_used} == features
 
 
+@pytest.mark.parametrize("name", ["errors_occurred", "needs_rollback", "run_on_commit"])
+def test_a_rollback_clears_the_state_that_makes_it_necessary(transactional_db, name):
+    connection = compat.create_connection("default")
+    assert not compat.may_have_state_to_roll_back(connection)
+    setattr(connection, name, True)
+    assert compat.may_have_state_to_roll_back(connection)
+    connection.rollback()
+    assert not compat.may_have_state_to_roll_back(connection)
+
+
+def test_a_custom_backend_may_always_have_state_to_roll_back():
+    standard = compat.create_connection("default")
+
+    class Custom(type(standard)): ...
+
+    assert compat.may_have_state_to_roll_back(Custom(standard.settings_dict))
+
+
 def test_is_only_receiver_is_true_only_for_the_sole_receiver_of_a_signal():
     signal, first, second = Signal(), lambda **_: 1, lambda **_: 2
     signal.connect(first)

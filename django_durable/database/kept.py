@@ -201,7 +201,9 @@ class _KeptConnection:
         """Reset the session, and return whether it can be reused."""
         was_used = session.activity.is_used
         is_reusable = session.reset()
-        if was_used and self.connection.connection.pgconn.transaction_status == IDLE:
+        if not was_used or not compat.may_have_state_to_roll_back(self.connection):
+            return is_reusable
+        if self.connection.connection.pgconn.transaction_status == IDLE:
             # This sends nothing. It makes a backend that remembers its settings send them again.
             self.connection.rollback()
             _forget_search_path(self.connection)  # Older versions of django-tenants ignore the rollback.
@@ -222,7 +224,8 @@ class _KeptConnection:
             self._repeat_set_up(session)
         else:
             self.close()
-        ensure_connection()
+        if self.connection.connection is None:  # A receiver may have closed it too.
+            ensure_connection()
 
     def _repeat_set_up(self, session: Session) -> None:
         """Initialize this reused connection like a new one, and send `connection_created` again."""
@@ -505,11 +508,11 @@ def cut_kept_connections(using: str, opened_before: float) -> None:
 
 
 def _track_connection(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
-    if connection not in connections.all(initialized_only=True):
-        return  # The project has opened a second connection with this alias.
     kept = _here.kept.get(connection.alias)
     if kept is not None and kept.is_repeating_set_up:
         return
+    if connection not in connections.all(initialized_only=True):
+        return  # The project has opened a second connection with this alias.
     count_connection(connection)
     forget_rejection(connection.alias)
     if _here.guard is None:
