@@ -271,8 +271,7 @@ def get_default_sync_executor() -> Executor:
     return SyncToAsync.single_thread_executor
 
 
-def get_running_loop() -> asyncio.AbstractEventLoop | None:
-    return asyncio._get_running_loop()
+get_running_loop: Callable[[], asyncio.AbstractEventLoop | None] = asyncio._get_running_loop
 
 
 def set_running_loop(loop: asyncio.AbstractEventLoop | None) -> None:

@@ -45,7 +45,7 @@ def bring_up_to_date(context: WorkflowContext, declaration: WorkflowDeclaration)
         tag = serializer.own().tag
         params = {"input": text, "serialization": tag, "headers": json.dumps(build_serializer_headers())}
         context.journal.commit(Change(context.fence, "update_serialization", params))
-        context.journal.run = context.run._replace(input=text, serialization=tag)
+        context.replace_run(context.run._replace(input=text, serialization=tag))
 
 
 def _lacks_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -> bool:

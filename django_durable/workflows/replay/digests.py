@@ -71,8 +71,11 @@ class OutlinedCall(NamedTuple):
 
 def build_digest(run_id: str, number: int, call: Call) -> str | None:
     """Return a hash of a step's arguments for its checkpoint, or None if the project has no SECRET_KEY."""
-    secrets = _list_secrets()
-    return OutlinedCall.of(call).hash(run_id, number, secrets[0]) if secrets else None
+    try:
+        secret = settings.SECRET_KEY
+    except ImproperlyConfigured:
+        return None
+    return OutlinedCall.of(call).hash(run_id, number, secret)
 
 
 def has_changed(digest: str, run_id: str, number: int, step: StepDeclaration | None, call: Call) -> bool:
