@@ -324,14 +324,17 @@ def warn_about_retry_limit(context: WorkflowContext) -> None:
     """Warn if the workflow function is inside a library's retry loop that has a time limit."""
     if not time_limits.has_retry_library() or not _may_be_replayed(context):
         return
-    for frame in compat.walk_stack(inspect.currentframe()):
-        if frame.f_globals.get("__name__") == CALLER_OF_BODIES:
+    # Every durable call pays for this loop, so it calls no function for the frames of other modules.
+    frame = inspect.currentframe()
+    while frame is not None:
+        module = frame.f_globals.get("__name__")
+        if module == CALLER_OF_BODIES:
             return
-        if limit := time_limits.find_retry_limit(frame):
-            _warn_about_line(
-                context, "time_limit_in_body", READS_CLOCK, _find_calling_line(context, frame), limit
-            )
+        if module in time_limits.RETRY_MODULES and (limit := time_limits.find_retry_limit(frame)):
+            line = _find_calling_line(context, frame)
+            _warn_about_line(context, "time_limit_in_body", READS_CLOCK, line, limit)
             return
+        frame = frame.f_back
 
 
 def _find_calling_line(context: WorkflowContext, frame: FrameType) -> str:

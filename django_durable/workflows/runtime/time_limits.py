@@ -11,6 +11,10 @@ from types import FrameType
 
 from django_durable import compat
 
+TENACITY_MODULES = {"tenacity", "tenacity.asyncio", "tenacity._asyncio"}
+BACKOFF_MODULES = {"backoff._async", "backoff._sync"}
+RETRY_MODULES = TENACITY_MODULES | BACKOFF_MODULES
+
 
 def has_retry_library() -> bool:
     return "tenacity" in sys.modules or "backoff" in sys.modules
@@ -19,9 +23,9 @@ def has_retry_library() -> bool:
 def find_retry_limit(frame: FrameType) -> str | None:
     """Return the name of the time limit of a retry loop that this frame executes, if there is one."""
     module = frame.f_globals.get("__name__")
-    if module in ("tenacity", "tenacity.asyncio", "tenacity._asyncio"):
+    if module in TENACITY_MODULES:
         return _find_delay_stop(getattr(frame.f_locals.get("self"), "stop", None))
-    if module in ("backoff._async", "backoff._sync") and frame.f_locals.get("max_time") is not None:
+    if module in BACKOFF_MODULES and frame.f_locals.get("max_time") is not None:
         return "backoff's max_time"
     return None
 
