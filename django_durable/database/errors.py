@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from contextlib import contextmanager
 from enum import Enum
 
 from django.db import Error
@@ -197,18 +195,11 @@ def is_unavailable(error: BaseException) -> bool:
     return classify_error(error) in {*OUTAGES, ErrorKind.READ_ONLY}
 
 
-@contextmanager
-def mark_own_errors() -> Iterator[None]:
-    """Mark errors in the block as coming from the package's own statements, for `is_own_error`."""
-    try:
-        yield
-    except Error as error:
-        error.__dict__["is_from_durable"] = True
-        if get_sqlstate(error) in OLD_TABLES:
-            error.add_note(
-                "The tables of django_durable are missing or out of date. Run `manage.py migrate`."
-            )
-        raise
+def mark_own_error(error: Error) -> None:
+    """Mark an error as coming from one of the package's own statements, for `is_own_error`."""
+    error.__dict__["is_from_durable"] = True
+    if get_sqlstate(error) in OLD_TABLES:
+        error.add_note("The tables of django_durable are missing or out of date. Run `manage.py migrate`.")
 
 
 def is_own_error(error: BaseException, kind: ErrorKind) -> bool:

@@ -22,7 +22,7 @@ from django.utils import timezone
 from django_durable import compat
 from django_durable.database import sql
 from django_durable.database.connections import discard_connection
-from django_durable.database.errors import mark_own_errors, note_hang_up
+from django_durable.database.errors import mark_own_error, note_hang_up
 from django_durable.database.kept import own_statements
 from django_durable.database.prepared import IDLE, PreparedStatements, get_plans
 from django_durable.database.sql import PlannerSetting
@@ -143,17 +143,21 @@ def send(statements: Sequence[Statement], using: str) -> list[StatementResult]:
     """
     connection = connections[using]
     require_postgresql(connection)
-    with own_statements(connection), connection.cursor() as cursor, mark_own_errors():
+    with own_statements(connection), connection.cursor() as cursor:
         is_open = not connection.autocommit
         own = _raw_transaction.get()
         if own is not None and own.using == using:
             script = own.add_settings(statements, has_begun=_has_begun(connection))
         else:
             script = _add_settings(statements, is_open=is_open, is_impatient=impatient_on.get() == using)
-        if _can_join_statements(connection):
-            return _send_joined(script, get_plans(connection), cursor)
-        with _sync_pipeline(connection), nullcontext() if is_open else transaction.atomic(using):
-            return list(_send_separately(script, cursor))
+        try:
+            if _can_join_statements(connection):
+                return _send_joined(script, get_plans(connection), cursor)
+            with _sync_pipeline(connection), nullcontext() if is_open else transaction.atomic(using):
+                return list(_send_separately(script, cursor))
+        except Error as error:
+            mark_own_error(error)
+            raise
 
 
 @contextmanager
@@ -261,7 +265,8 @@ def _join(script: Script, texts: Mapping[str, str]) -> tuple[str, Mapping[str, A
     merged = {}
     for index, (name, params) in enumerate(script):
         parts.append(texts[name].replace("%(", f"%({index}_"))
-        merged.update({f"{index}_{key}": value for key, value in (params or {}).items()})
+        for key, value in (params or {}).items():
+            merged[f"{index}_{key}"] = value
     return ";\n".join(parts), merged
 
 

@@ -122,12 +122,12 @@ class CheckpointBatch(Batch):
         # The statement can check that a run's previous step result has survived a failover, but it can't
         # check any other earlier write.
         if are_single_steps(self._checked):
-            previous = {fence: witness.step for fence, (witness,) in self._checked.items()}
+            previous = [self._checked.get(receipt.fence) for receipt in receipts]
             self._checkpoints = [(receipt, receipt.write) for receipt in receipts]
             self._insert_checkpoints(
                 "insert_steps_alone",
                 tokens=uuid_array([receipt.fence.token for receipt in receipts]),
-                previous=plain_array([previous.get(receipt.fence) for receipt in receipts]),
+                previous=plain_array([found[0].step if found else None for found in previous]),
             )
 
 

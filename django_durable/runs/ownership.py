@@ -79,7 +79,9 @@ def build_check_params(expected: Mapping[Fence, Sequence[Witness]], *, with_ages
     # locked the run's row. The crash of a single server process doesn't change the start time, but it loses
     # no writes either, because batches commit synchronously.
     rows = [(fence.workflow_id, *witness) for fence, witnesses in expected.items() for witness in witnesses]
-    ids, times, steps, servers, xids = zip(*rows, strict=True) if rows else [()] * 5
+    if not rows:
+        return dict.fromkeys(("witnesses", "steps", "servers", "xids", "ages"), "{}")
+    ids, times, steps, servers, xids = zip(*rows, strict=True)
     now = time.monotonic()
     return {
         "witnesses": text_array(ids),

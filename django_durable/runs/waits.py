@@ -33,8 +33,8 @@ def wake_waiters(ended: Sequence[str], using: str, topics: Sequence[Topic] = ())
 def build_wake_params(ended: Sequence[str], topics: Sequence[Topic]) -> dict[str, str]:
     return {
         "ended": text_array(ended),
-        "ids": text_array(receiver for receiver, _ in topics),
-        "topics": text_array(topic for _, topic in topics),
+        "ids": text_array([receiver for receiver, _ in topics]),
+        "topics": text_array([topic for _, topic in topics]),
     }
 
 
@@ -50,12 +50,12 @@ def build_suspend_params(waits: Sequence[tuple[Fence, Wait]]) -> dict[str, str]:
         )
     ]
     return {
-        "ids": text_array(fence.workflow_id for fence, _ in waits),
-        "wakes": text_array(None if wait.until is None else wait.until.isoformat() for _, wait in waits),
-        "topics": text_array(wait.topic for _, wait in waits),
-        "several": text_array(json.dumps(wait.topics) if wait.topics else None for _, wait in waits),
-        "waiters": text_array(condition[0] for condition in conditions),
-        "kinds": text_array(condition[1] for condition in conditions),
-        "runs": text_array(condition[2] for condition in conditions),
-        "keys": text_array(condition[3] for condition in conditions),
+        "ids": text_array([fence.workflow_id for fence, _ in waits]),
+        "wakes": text_array([None if wait.until is None else wait.until.isoformat() for _, wait in waits]),
+        "topics": text_array([wait.topic for _, wait in waits]),
+        "several": text_array([json.dumps(wait.topics) if wait.topics else None for _, wait in waits]),
+        "waiters": text_array([condition[0] for condition in conditions]),
+        "kinds": text_array([condition[1] for condition in conditions]),
+        "runs": text_array([condition[2] for condition in conditions]),
+        "keys": text_array([condition[3] for condition in conditions]),
     }
