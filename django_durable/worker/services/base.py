@@ -255,7 +255,7 @@ class ServiceThread:
             while not self.is_stopping:
                 self._round()
                 if not self.is_stopping:
-                    self._wakeup.wait(min(timer.due for timer in self._timers) - time.monotonic())
+                    self._wakeup.wait(min([timer.due for timer in self._timers]) - time.monotonic())
         finally:
             self._finish()
 

@@ -53,8 +53,8 @@ class WorkerLoop(Service):
             has_filled_slots = self._write_and_claim()
 
         # Poll the queues, claim from those with work, and start the runs, unless the slots were just filled.
-        until_poll = self.poller.timing.until_next_poll
-        can_skip_poll = has_filled_slots and until_poll > 0 and not self.poller.has_several_backlogs
+        until_poll = self.poller.timing.until_next_poll if has_filled_slots else 0.0
+        can_skip_poll = until_poll > 0 and not self.poller.has_several_backlogs
         if not can_skip_poll:
             until_poll = self.poller.poll_and_claim()
 
@@ -74,8 +74,9 @@ class WorkerLoop(Service):
     @property
     def _may_gather(self) -> bool:
         """Whether to put off writing results, in order to collect a larger batch."""
-        is_urgent = self.writer.is_waited_for or self.writer.reporter.due_in == 0
-        return self._claim_ahead.keeps_slots_busy and not is_urgent
+        if self.writer.is_waited_for:
+            return False
+        return self._claim_ahead.keeps_slots_busy and self.writer.reporter.due_in > 0
 
     def request_tick(self) -> None:
         """Wake the worker's loop to write results and claim runs, unless it is collecting a larger batch."""

@@ -129,8 +129,9 @@ class Poller:
 
         if not self.has_capacity:
             return math.inf
-        self._wake_on_free_slot = bool(self._backlogged)
-        return 0.0 if self.has_backlog else self.timing.until_next_poll
+        has_work = bool(self._backlogged)
+        self._wake_on_free_slot = has_work
+        return 0.0 if has_work and self.has_backlog else self.timing.until_next_poll
 
     def choose_claim(self, runs_ahead: int, *, is_alone: bool = False) -> NextClaim | None:
         """Plan the next claim: which queue to take runs from, and how many. Return None for no claim.
@@ -143,6 +144,8 @@ class Poller:
             return None
         claimer = self._prepare_claimer(executor)
         self.timing.take_notifications(claimer)
+        if all(state.readiness == IDLE for state in states):
+            return None
         ended = self._count_ended_runs(claimer)
         wanting = [
             each
@@ -154,7 +157,7 @@ class Poller:
         state = wanting[0]
         queue = state.queue.name
         count_slots = partial(self._count_slots, state, len(wanting), ended[queue])
-        if not claimer.can_claim_ahead(queue) or self.slots.has_only_async_runs(queue):
+        if runs_ahead and (not claimer.can_claim_ahead(queue) or self.slots.has_only_async_runs(queue)):
             runs_ahead = 0
         # Runs that end so quickly will probably free their slots again while the batch is being written.
         expects_slots = (

@@ -383,8 +383,11 @@ class PollTiming:
         """Add and remove queues, and update their intervals, to match those that the worker serves."""
         served = self.served_queues.queues
         shortest = LISTENING_INTERVAL if self.served_queues.listener.is_listening else 0.0
-        kept = {name: state for name, state in self.queues.items() if name in served}
-        self.queues = kept | {name: QueueState(queue) for name, queue in served.items() if name not in kept}
+        if self.queues.keys() != served.keys():
+            kept = {name: state for name, state in self.queues.items() if name in served}
+            self.queues = kept | {
+                name: QueueState(queue) for name, queue in served.items() if name not in kept
+            }
         for name, state in self.queues.items():
             state.queue = served[name]
             state.interval = max(state.queue.interval, shortest)
