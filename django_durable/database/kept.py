@@ -475,20 +475,23 @@ def own_statements(connection: BaseDatabaseWrapper) -> AbstractContextManager[No
     The package's SQL can then reach its tables even if the run's code has changed those settings.
     """
     kept = _here.kept.get(connection.alias)
-    return nullcontext() if kept is None or kept.connection is not connection else _use_session(kept)
+    if kept is None or kept.connection is not connection:
+        return nullcontext()
+    connection.ensure_connection()
+    session = kept.session
+    assert session is not None, "the package only uses PostgreSQL"
+    if session.activity.may_have_other_access:
+        return _switch_access(connection, session)
+    return session.for_package()
 
 
 @contextmanager
-def _use_session(kept: _KeptConnection) -> Iterator[None]:
-    kept.connection.ensure_connection()
-    assert kept.session is not None, "the package only uses PostgreSQL"
-    may_switch_path = kept.session.activity.may_have_other_access
+def _switch_access(connection: BaseDatabaseWrapper, session: Session) -> Iterator[None]:
     try:
-        with compat.wrap_database_errors(kept.connection), kept.session.for_package():
+        with compat.wrap_database_errors(connection), session.for_package():
             yield
     finally:
-        if may_switch_path:  # Switching back has undone any path that django-tenants set in the block.
-            _forget_search_path(kept.connection)
+        _forget_search_path(connection)  # Switching back has undone any path that django-tenants has set.
 
 
 def close_all() -> None:

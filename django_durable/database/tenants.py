@@ -71,6 +71,8 @@ def _clear_cache(**kwargs: Any) -> None:
 
 def get_active() -> Tenants:
     """Return the tenants that are active in the calling thread or task."""
+    if not is_installed():
+        return {}
     return {each.alias: ActiveTenant(each.tenant, each.include_public_schema) for each in _get_connections()}
 
 
