@@ -71,7 +71,7 @@ RESET_SETTINGS = ("reset_settings", "reset_user", "reset_role")
 RELEASE_OBJECTS = ("close_cursors", "unlisten", "discard_temporary_tables", "release_advisory_locks")
 # A pooler tracks these for each client. It applies them with SET, so a reset would lose them.
 CLIENT_SETTINGS = ("application_name", "client_encoding", "DateStyle")
-INTERVAL_STYLE = b"postgres"  # the only one that psycopg can parse
+INTERVAL_STYLE = "postgres"  # the only one that psycopg can parse
 
 _sessions: WeakKeyDictionary[Connection[Any], Session] = WeakKeyDictionary()
 
@@ -405,7 +405,8 @@ def set_interval_style(get_aliases: Callable[[], Container[str]], connection: An
     if connection.vendor != "postgresql":
         return
     # The server reports the style on connecting, so reading it takes no query.
-    style = connection.connection.pgconn.parameter_status(b"IntervalStyle")
+    # This must work with psycopg2 too, so that the project gets as far as the advice to replace it.
+    style = connection.connection.info.parameter_status("IntervalStyle")
     if style not in (INTERVAL_STYLE, None) and connection.alias in get_aliases():
         _apply_own_setting(connection, "set_interval_style")
         if not connection.get_autocommit():
