@@ -139,8 +139,9 @@ def count_pattern_usage(
     waiting: Counter[str | None] = Counter()
     for key, limit in read_limits(queued, using).items():
         waiting[limit.source] += queued[key]
-    rows = statements.fetch("select_usage_of_patterns", {"patterns": text_array(patterns)}, using)
-    return {pattern: (running, starts, waiting[pattern]) for pattern, running, starts in rows}
+    rows = statements.fetch("select_usage_of_patterns", {}, using)
+    busiest = {pattern: (running, starts) for pattern, running, starts in rows}
+    return {pattern: (*busiest.get(pattern, (0, 0)), waiting[pattern]) for pattern in patterns}
 
 
 def count_waiting_steps(using: str, *, by_limit: bool = False) -> Counter[str]:
