@@ -29,9 +29,8 @@ FIRST_SCAN = 500
 # Scanning this many runs takes as long as one lookup.
 RUNS_PER_LOOKUP = 20
 RUNS_PER_BUFFER = 100  # in the index that a scan reads
-# A scan of up to this many buffers can also replace lookups that merely find many busy groups. A longer one
-# might still read fewer buffers than they do, but would take more time.
-SHORT_SCAN = 100
+# A scan of this many runs takes a few milliseconds, so it can replace lookups that read more buffers.
+SHORT_SCAN = 10_000
 ALL_RUNS = 2**62
 # In a lookup, this name stands for the groups of all limit keys together.
 ALL_KEYS = "k"
@@ -171,25 +170,29 @@ class CountCosts:
     """
 
     of_lookups: int = 0
-    of_scan: int = 0  # a lower bound, if the scan didn't end
+    of_scan: int = 0  # 0 until it has been tried
     previous: int = 0  # of the last claim with lookups
     expires_at: float = 0.0
 
     @property
     def head_start(self) -> int:
-        """How many more runs the next claim should scan at once: enough to show which way is cheaper."""
-        is_cheaper = self.of_scan < self.of_lookups and time.monotonic() < self.expires_at
-        return 2 * self.of_lookups * RUNS_PER_BUFFER if is_cheaper else 0
+        """How many more runs the next claim should scan at once, in the hope of needing no lookups."""
+        if self.of_scan >= self.of_lookups or time.monotonic() >= self.expires_at:
+            return 0
+        # A longer scan would be slower even if it saved buffers, because a run takes as long as a buffer.
+        return max(SHORT_SCAN, self.of_lookups)
 
     def record(self, count: InFlight) -> None:
         total = count.buffers + count.scanned // RUNS_PER_BUFFER
         if count.head_start:
-            self.of_scan = total
+            was_enough = count.has_ended and not count.requested
+            # If it wasn't, try again only when lookups would justify a scan of twice the length.
+            self.of_scan = total if was_enough else 2 * count.head_start
         elif count.requested:
             if time.monotonic() >= self.expires_at:
                 self.of_scan = 0
                 self.expires_at = time.monotonic() + KEEP_FOR
-            cost = count.buffers + min(len(count.by_group), SHORT_SCAN)
+            cost = count.buffers + len(count.by_group)
             # One costly lookup means little, because PostgreSQL marks dead entries for the next one to skip.
             self.of_lookups = 2 * total if count.has_ended else min(cost, self.previous)
             self.previous = cost

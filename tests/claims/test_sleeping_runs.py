@@ -132,6 +132,20 @@ def test_a_claim_makes_no_lookups_if_every_sleeper_has_a_backlog(claimer, option
     assert measure_usual_claim(claimer, lambda: count_entries("durable_group_in_flight"), jobs=0) == 0
 
 
+def test_dead_rows_of_a_few_groups_do_not_make_a_claim_scan_many_more_sleepers(claimer):
+    fill({"fair": True}, 3 * SLEEPERS)
+    with old_snapshot(SLOTS):
+        assert measure_usual_claim(claimer, lambda: count_entries("durable_in_flight"), SLOTS) < SLEEPERS / 5
+
+
+def test_claims_are_cheap_again_after_a_backlog_of_many_groups(claimer, execute):
+    execute(LOAD_READY.format(n=3000, queue=QUEUE, key="NULL", partition="'s' || i", priority=0))
+    fill({"fair": True}, 3 * SLEEPERS)
+    assert measure_claim(claimer, lambda: count_entries("durable_in_flight")) >= 3 * SLEEPERS
+    execute("DELETE FROM durable_workflow_status WHERE status = 'ENQUEUED'")
+    assert measure_usual_claim(claimer, count_entries) < SLEEPERS / 10
+
+
 def test_many_running_runs_need_no_lookups(claimer):
     Queue.objects.set(QUEUE, fair=True)
     with connection.cursor() as cursor:
