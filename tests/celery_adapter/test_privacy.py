@@ -11,7 +11,7 @@ import sys
 from contextlib import nullcontext, suppress
 from io import StringIO
 from pathlib import Path
-from types import ModuleType, SimpleNamespace
+from types import SimpleNamespace
 
 import pytest
 from celery import chord
@@ -31,6 +31,7 @@ from django_durable.payloads.configured import _import_serializer
 from django_durable.tasks import task
 from django_durable.testing import drain, shift
 from tests.celery_adapter import project
+from tests.support.modules import make_module
 from tests.testapp.models import Customer
 
 MARKER = "hunter2"
@@ -50,7 +51,7 @@ def register(self, name, password, retries=0):
 def follow_guide(settings, monkeypatch):
     def follow(name):
         monkeypatch.setenv("PAYLOAD_KEYS", Fernet.generate_key().decode())
-        module = ModuleType(f"shop.{name}")
+        module = make_module(f"shop.{name}")
         for block in re.findall(r"```python\n(.*?)```", GUIDE.read_text(), re.DOTALL):
             if re.search(rf"shop[./]{name}", block):  # the module, and the setting that names it
                 exec(block, vars(module))

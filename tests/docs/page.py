@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import re
 import sys
-from types import ModuleType
 
 from tests.docs.check_types import BLOCK
 from tests.meta.tree import ROOT
+from tests.support.modules import make_module
 
 DOCS = ROOT / "docs"
 TEST_SOURCES = [path.read_text() for path in (ROOT / "tests/docs/pages").glob("test_*.py")]
@@ -70,7 +70,7 @@ class Page:
 
     def _module(self, name):
         if name not in self._modules:
-            self._install(name, ModuleType(name))
+            self._install(name, make_module(name))
         return self._modules[name]
 
     def _install(self, name, module):

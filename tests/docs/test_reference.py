@@ -10,7 +10,6 @@ from datetime import timedelta
 from fractions import Fraction
 from pkgutil import resolve_name
 from textwrap import dedent
-from types import ModuleType
 from unittest import mock
 
 import pytest
@@ -35,6 +34,7 @@ from django_durable.testing import advance, drain, fail_step
 from tests.docs.page import DOCS
 from tests.meta.tree import ROOT
 from tests.releases import public_names
+from tests.support.modules import make_module
 from tests.testapp.models import Customer, Order
 
 PAGES = [*sorted((DOCS / "reference/api").glob("*.md")), DOCS / "internals/api.md"]
@@ -242,7 +242,7 @@ def execute(db, settings, monkeypatch):
     User.objects.create(username="ada")
 
     def execute(module_name, code):
-        module = ModuleType(module_name)
+        module = make_module(module_name)
         monkeypatch.setitem(sys.modules, module_name, module)
         vars(module).update(names)
         exec(code, vars(module))
