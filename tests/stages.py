@@ -29,6 +29,7 @@ SLOW = (
     "agents/test_without_the_extra.py",
     "docs/test_command_blocks.py",
     "docs/test_other_blocks.py",
+    "embedded/",
     "example_project/",
     "meta/test_distributions.py",
     "templatetags/test_progress_in_browser.py",

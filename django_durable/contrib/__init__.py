@@ -1,1 +1,1 @@
-"""Optional apps. The rest of the package never imports them."""
+"""Optional apps and backends. The rest of the package never imports them."""

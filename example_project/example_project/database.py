@@ -1,4 +1,4 @@
-"""Django's settings of a database from the URL that libpq understands."""
+"""Converts a PostgreSQL URL to Django's database settings."""
 
 from __future__ import annotations
 
@@ -13,17 +13,19 @@ NAMES = {"NAME": "dbname", "USER": "user", "PASSWORD": "password", "HOST": "host
 
 
 def database(url: str) -> dict[str, Any]:
-    """Settings for `DATABASES`: whatever libpq takes in the URL's query goes to OPTIONS.
+    """Return an entry for DATABASES. The parameters in the URL's query string become its OPTIONS.
 
-    The URL is never repeated in an error: it may hold a password.
+    Errors don't quote the URL, because it may contain a password.
     """
     if not url.startswith(SCHEMES):
-        raise ImproperlyConfigured(f"DATABASE_URL must begin with {SCHEMES[0]}: only Postgres will do")
+        raise ImproperlyConfigured(
+            f"DATABASE_URL must begin with {SCHEMES[0]}, because the shop needs PostgreSQL."
+        )
     try:
         given = conninfo_to_dict(url)
     except ProgrammingError:
         raise ImproperlyConfigured(
-            "DATABASE_URL is no URL that libpq understands: write postgresql://user:password@host:port/name,"
+            "DATABASE_URL isn't valid. Write postgresql://user:password@host:port/name,"
             " with special characters percent-encoded and only libpq's parameters after '?'"
         ) from None
     settings = {key: str(given.pop(name, "")) for key, name in NAMES.items()}

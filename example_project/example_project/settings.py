@@ -58,23 +58,27 @@ TEMPLATES = [
     },
 ]
 
-# --- database: DATABASE_URL, or a private server beside this project that starts when it is first needed
+# The database is the one in DATABASE_URL, or else an embedded server that starts when it is first needed.
 DEVDB_ROOT = BASE_DIR / ".devdb"
 DATABASE_URL = env.str("DATABASE_URL", "")
-PRIVATE = {"ENGINE": "example_project.lazydb", "NAME": "example"}
+EMBEDDED = {
+    "ENGINE": "django_durable.contrib.embedded",
+    "NAME": "example",
+    "OPTIONS": {"data_dir": DEVDB_ROOT},
+}
 SERVER = {
-    **(database(DATABASE_URL) if DATABASE_URL else PRIVATE),
+    **(database(DATABASE_URL) if DATABASE_URL else EMBEDDED),
     "CONN_MAX_AGE": 60,
     "CONN_HEALTH_CHECKS": True,
 }
 DATABASES = {
     "default": SERVER,
-    # the same database by a connection of its own: what stands for the world outside the shop's transactions
+    # A second connection to the same database. It stands in for other services, such as the payment provider,
+    # whose writes aren't rolled back with the shop's transactions.
     "outside": {**SERVER, "TEST": {"MIRROR": "default"}},
 }
 DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
 
-# --- django_durable
 DURABLE = {
     "QUEUES": {"orders": {}, "imports": {"concurrency": 2}},
     "LEASE": env.float("DURABLE_LEASE", 30),
@@ -82,14 +86,14 @@ DURABLE = {
 
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 
-# --- the shop
-FILES = Path(env.str("SHOP_FILES", str(BASE_DIR)))  # where letters and the logs of the demo go
+# The folders for the shop's emails and the demo's logs.
+FILES = Path(env.str("SHOP_FILES", str(BASE_DIR)))
 SHOP_LETTERS = FILES / ".mail"
 SHOP_LOGS = FILES / ".demo"
-SHOP_MODEL = env.str(
-    "SHOP_MODEL", ""
-)  # of the support agent, such as openai:gpt-5; empty: it follows a script
-SHOP_GATEWAY_SECONDS = env.float("SHOP_GATEWAY_SECONDS", 0.8)  # how long the pretended payment provider takes
+# The support agent's model, such as "openai:gpt-5". Without one, the agent follows a script.
+SHOP_MODEL = env.str("SHOP_MODEL", "")
+# How long the fake payment provider takes to answer.
+SHOP_GATEWAY_SECONDS = env.float("SHOP_GATEWAY_SECONDS", 0.8)
 
 globals().update(mail.to_files(SHOP_LETTERS))
 DEFAULT_FROM_EMAIL = "Windsock <orders@windsock.example>"

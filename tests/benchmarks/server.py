@@ -26,8 +26,9 @@ def start(postgres: str, *, autovacuum: bool = True) -> str:
         os.environ["DEVDB_BIN"] = "system"
     root = os.path.realpath(tempfile.mkdtemp(prefix="benchmarks-"))
     os.chmod(root, 0o711)  # as root, the server's account has to pass
-    devdb.Server(Path(root)).start(DBNAME, SETTINGS | {"autovacuum": "on" if autovacuum else "off"})
-    return devdb.url(root, dbname=DBNAME, ephemeral=True)  # the server runs: this only ties its life to ours
+    server = devdb.Server(Path(root), ephemeral=True)
+    server.start(DBNAME, SETTINGS | {"autovacuum": "on" if autovacuum else "off"})
+    return server.url(DBNAME)
 
 
 def machine() -> str:

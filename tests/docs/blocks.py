@@ -13,14 +13,14 @@ NOT_RUN = {
     "python3 -m venv .venv": "only prepares for pip",
     ". .venv/bin/activate": "only prepares for pip",
     "pip install '/path/to/the/checkout[binary,tasks]'": "needs a package index",
+    "pip install '/path/to/the/checkout[embedded,tasks]'": "needs a package index",
     ".venv/bin/pip install -e '.[dev]'": "needs a package index",
     ".venv/bin/pip install -e '.[example]'": "needs a package index",
     ".venv/bin/pip install -e '.[test]'": "needs a package index; .ci/run runs it",
     ".venv/bin/pre-commit install -t pre-commit -t pre-push": "changes the hooks of the checkout",
     ".venv/bin/python -m pytest": "starts these tests; .ci/run runs it",
-    """PATH="$(printf '%s:' "$(pyenv root)"/versions/3.1[1234].*/bin)$PATH" tox""": "starts these tests",
+    """PATH="$(printf '%s:' "$(pyenv root)"/versions/3.1[1-5].*/bin)$PATH" tox""": "starts these tests",
     ".venv/bin/python example_project/manage.py demo": "is long; tests/example_project runs it with --quick",
-    "createdb shop": "the server of DATABASE_URL may have a real database of this name",
 }
 
 

@@ -32,6 +32,7 @@ TESTED = {
     "py": {
         "README.md",
         "docs/developing/testing.md",
+        "docs/installing.md",
         "docs/integrating/celery.md",
         "docs/integrating/other-queues.md",
         "docs/production/monitoring.md",

@@ -7,7 +7,7 @@ from tests.stages import SLOW, TESTS
 
 SOURCE = ROOT / PACKAGE
 CONFIGURATION = {"__init__", "conftest", "mypy_settings", "settings", "stages", "urls"}
-TESTED_ELSEWHERE = {"contrib"}  # in tests/celery_adapter
+TESTED_ELSEWHERE = {"contrib"}  # in tests/celery_adapter and tests/embedded
 
 
 def list_modules(folder):

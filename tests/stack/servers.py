@@ -54,7 +54,7 @@ class Postgres(Endpoint, devdb.Server):
         self.port = free_port()
 
     def create(self, **settings):
-        self._init()
+        self._create_data()
         return self.start(
             listen_addresses="127.0.0.1",
             unix_socket_directories="",
@@ -71,7 +71,7 @@ class Postgres(Endpoint, devdb.Server):
             file.writelines(
                 f"{name} = '{value}'\n" for name, value in (settings | {"port": self.port}).items()
             )
-        self._run("pg_ctl", "start", "-w", "-t", "120", "-D", self.data, "-l", self.data / "server.log")
+        self.run("pg_ctl", "start", "-w", "-t", "120", "-D", self.data, "-l", self.data / "server.log")
         return self
 
     def set(self, name, value):
@@ -82,8 +82,8 @@ class Postgres(Endpoint, devdb.Server):
     def restore_from(self, source, *options):
         """Dump the database of another server with these options of pg_dump, and restore it here."""
         dump = self.data / "source.dump"
-        self._run("pg_dump", "-d", source.url(), "--format=custom", "-f", dump, *options)
-        self._run("pg_restore", "-d", self.url(), "--exit-on-error", dump)
+        self.run("pg_dump", "-d", source.url(), "--format=custom", "-f", dump, *options)
+        self.run("pg_restore", "-d", self.url(), "--exit-on-error", dump)
 
     def freeze(self):
         """Suspend every process of the server. Its connections stay open and get no answer."""
@@ -95,15 +95,14 @@ class Postgres(Endpoint, devdb.Server):
     def crash(self):
         """Stop at once, without a checkpoint and without waiting for replicas."""
         self.thaw()
-        self._run("pg_ctl", "stop", "-w", "-t", "120", "-m", "immediate", "-D", self.data)
+        self.run("pg_ctl", "stop", "-w", "-t", "120", "-m", "immediate", "-D", self.data)
 
     def close(self):
         try:
             if (self.data / "postmaster.pid").exists():
                 self.crash()
         finally:
-            for folder in {self.home, self.folder}:
-                shutil.rmtree(folder)
+            shutil.rmtree(self.folder)
 
     def _signal(self, number):
         postmaster = (self.data / "postmaster.pid").read_text().split()[0]
@@ -123,8 +122,8 @@ class Replica(Postgres):
     def follow(self, primary):
         self.primary = primary
         self.data.mkdir(mode=0o700)
-        self._own(self.data)
-        self._run("pg_basebackup", "-d", primary.url(), "-D", self.data, "-R", "-c", "fast", "--no-sync")
+        self._give_to_account(self.data)
+        self.run("pg_basebackup", "-d", primary.url(), "-D", self.data, "-R", "-c", "fast", "--no-sync")
         self.start().catch_up()
         return self
 
@@ -140,7 +139,7 @@ class Replica(Postgres):
         until(lambda: not self.primary.query("SELECT FROM pg_stat_replication"))
 
     def promote(self):
-        self._run("pg_ctl", "promote", "-w", "-t", "120", "-D", self.data)
+        self.run("pg_ctl", "promote", "-w", "-t", "120", "-D", self.data)
 
     def take_over(self):
         """Crash the primary and replace it on its port, as when a virtual address moves."""

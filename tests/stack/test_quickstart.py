@@ -13,7 +13,6 @@ from urllib.request import HTTPCookieProcessor, ProxyHandler, build_opener
 
 import pytest
 
-from example_project.database import database
 from tests.docs.blocks import BLOCKS, NOT_RUN, commands, commands_to_run
 from tests.docs.project_files import PROGRAMS, PYTHONPATH, write_file
 from tests.stack.processes import Process, free_port
@@ -22,7 +21,7 @@ PASSWORD = "only for this test"
 # Replaces the pause in which the reader kills the worker, so that the test does not depend on timing.
 SLEEP_UNTIL_KILLED = 'while not __import__("os").path.exists("killed"): print("Pausing"); time.sleep(0.05)'
 EXISTING_SETTINGS = """# mysite/settings.py (add at the end)
-DATABASES = {"default": {"ENGINE": "django.db.backends.postgresql"}}
+DATABASES = {"default": {"ENGINE": "django_durable.contrib.embedded", "NAME": "shop"}}
 INSTALLED_APPS += ["shop"]
 """
 
@@ -30,10 +29,9 @@ INSTALLED_APPS += ["shop"]
 class Reader:
     """Does what a page says. The lease and the pauses are shorter, and the web server has a free port."""
 
-    def __init__(self, page, folder, database_url):
+    def __init__(self, page, folder):
         self.blocks = iter([block for block in BLOCKS if block.page == page])
         self.folder = folder
-        self.address = {key: value for key, value in database(database_url).items() if key != "ENGINE"}
         self.port = free_port()
         self.browser = build_opener(HTTPCookieProcessor(CookieJar()), ProxyHandler({}))
         self.processes = []
@@ -63,7 +61,7 @@ class Reader:
 
     def write(self, code):
         if "DATABASES" in code:
-            code += f"DATABASES['default'] |= {self.address!r}\nDURABLE = {{'LEASE': 5}}\n"
+            code += "DURABLE = {'LEASE': 5}\n"
         code = re.sub(r"time\.sleep\(\d+\)", SLEEP_UNTIL_KILLED, code)
         write_file(self.folder, code.replace("every=10", "every=1"))
 
@@ -104,8 +102,8 @@ class Reader:
 
 
 @pytest.fixture
-def read(cleanup, postgres, tmp_path):
-    return lambda page: cleanup.enter_context(closing(Reader(page, tmp_path, postgres.url())))
+def read(cleanup, tmp_path):
+    return lambda page: cleanup.enter_context(closing(Reader(page, tmp_path)))
 
 
 def test_the_worker_of_the_readme_is_killed_and_its_successor_skips_the_recorded_step(read):

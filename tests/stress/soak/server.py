@@ -31,16 +31,15 @@ class SoakServer(devdb.Server):
     def __init__(self) -> None:
         root = Path(tempfile.mkdtemp(prefix="soak-server-")).resolve()
         os.chmod(root, 0o711)  # as root, the server's account has to pass
-        self.address = devdb.url(root, dbname=DBNAME, ephemeral=True)
-        super().__init__(root)
-        self.stop()  # an ephemeral server starts without synchronous commits
+        super().__init__(root, ephemeral=True)
+        self.address = self.url(DBNAME)
         self.bring_up()
 
     def bring_up(self) -> None:
         self.start(DBNAME, SETTINGS)
 
     def crash(self) -> None:
-        self._run("pg_ctl", "stop", "-w", "-s", "-m", "immediate", "-D", self.data)
+        self.run("pg_ctl", "stop", "-w", "-s", "-m", "immediate", "-D", self.data)
 
     def terminate_backends(self, share: float) -> None:
         self._execute(TERMINATE, DBNAME, share)
@@ -51,14 +50,16 @@ class SoakServer(devdb.Server):
     def dump_and_restore(self) -> None:
         """Replace the database with a restored dump of itself."""
         dump = self.data / "dump"
-        self._run("pg_dump", *self._client(), "--format=custom", "--file", dump, DBNAME)
+        self.run("pg_dump", *self.client_arguments(), "--format=custom", "--file", dump, DBNAME)
         self._execute(f"DROP DATABASE {DBNAME} WITH (FORCE)")
-        self._run("pg_restore", *self._client(), "--create", "--exit-on-error", "--dbname=postgres", dump)
+        self.run(
+            "pg_restore", *self.client_arguments(), "--create", "--exit-on-error", "--dbname=postgres", dump
+        )
 
     def save(self, folder: Path) -> None:
         """Keep the log and the tables, to find the cause of a fault."""
         shutil.copy(self.data / "server.log", folder)
-        (folder / "database.sql").write_text(self._run("pg_dump", *self._client(), DBNAME))
+        (folder / "database.sql").write_text(self.run("pg_dump", *self.client_arguments(), DBNAME))
 
     def _execute(self, statement: str, *parameters: object) -> None:
         with psycopg.connect(self.url("postgres"), autocommit=True) as outside:
