@@ -92,8 +92,10 @@ class Server:
                     self._create_data()
                 self._launch(extra)
             client = self.client_arguments()
-            names = _run([self.bin / "psql", *client, "-XAtc", "SELECT datname FROM pg_database"])
-            if dbname not in names.splitlines():
+            listing = _run(
+                [self.bin / "psql", *client, "--list", "--no-psqlrc", "--no-align", "--tuples-only"]
+            )
+            if not any(line.startswith(f"{dbname}|") for line in listing.splitlines()):
                 _run([self.bin / "createdb", *client, "--", dbname])
 
     def stop(self) -> None:
