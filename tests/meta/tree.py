@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import gc
 import shutil
 import subprocess
 from collections.abc import Iterator
@@ -29,6 +30,8 @@ class Module(NamedTuple):
 
 def modules(root: Path, *folders: str) -> Iterator[Module]:
     """Every Python file under the folders but migrations, which are written by a tool and then kept."""
+    # On Python 3.11, ast.parse() fails if it collects an object that logs a traceback, such as a failed task.
+    gc.collect()
     for folder in folders or OURS:
         for path in sorted((root / folder).rglob("*.py")):
             place = path.relative_to(root).as_posix()

@@ -74,7 +74,7 @@ def test_enqueueing_the_same_run_id_again_is_not_a_deduplication_conflict():
 def test_a_deduplication_id_is_held_while_its_run_waits_executes_or_retries(drain):
     held = []
 
-    @workflow(max_attempts=2)
+    @workflow(max_attempts=2, backoff=lambda *_: 600)
     def body():
         held.append(WorkflowStatus.objects.filter(deduplication_id="k").count())
         with pytest.raises(Deduplicated):

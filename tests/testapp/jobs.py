@@ -33,7 +33,7 @@ async def add_later(one: int, other: int = 1) -> int:
     return one + other
 
 
-@task(max_attempts=3, backoff=1, takes_context=True)
+@task(max_attempts=3, backoff=lambda *_: 600, takes_context=True)
 def succeed_at(context: Any, attempt: int) -> str:
     """Fails until this attempt."""
     calls.append((context.attempt, len(context.task_result.errors)))

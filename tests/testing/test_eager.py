@@ -34,7 +34,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def fails():
-    @workflow
+    @workflow(backoff=lambda *_: 600)
     def fails(message):
         raise KeyError(message)
 

@@ -10,7 +10,7 @@ from io import StringIO
 import pytest
 from django.core.management import call_command
 from django.db import connection, transaction
-from django.test import TestCase, TransactionTestCase
+from django.test import TestCase, TransactionTestCase, override_settings
 
 from django_durable import Status, arecv, asend, recv, retrieve, send, sleep, step, workflow
 from django_durable.exceptions import (
@@ -104,17 +104,18 @@ class DrainTests(TestCase):
         with pytest.raises(WorkflowCancelled):
             run.result()
 
+    @override_settings(DURABLE={"SUSPEND_AFTER": 60})
     def test_a_frozen_clock_suspends_a_run_even_for_a_short_sleep(self):
         @workflow(name="naps")
         def naps():
-            sleep(0.5)
+            sleep(30)
             return "rested"
 
         with freeze() as clock:
             run = naps.enqueue()
             drain()
             assert run.status == Status.WAITING
-            clock.shift(1)
+            clock.shift(30)
             drain()
         assert run.result() == "rested"
 

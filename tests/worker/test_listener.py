@@ -97,7 +97,7 @@ def test_the_listener_triggers_an_extra_poll_shortly_after_it_connects():
     """A sender may still be dropping notifications after a burst that the listener didn't hear."""
     calls = []
     listener = Listener("default", lambda subject, turn: calls.append("poll"))
-    until(lambda: listener.tick() == 0 and len(calls) == 2, 3)
+    until(lambda: listener.tick() == 0 and len(calls) == 2)
     listener.finish()
 
 

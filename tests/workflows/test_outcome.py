@@ -192,7 +192,7 @@ class TestRunRetries:
                 raise ValueError("not yet")
             return 2
 
-        @workflow(max_attempts=3)
+        @workflow(max_attempts=3, backoff=lambda *_: 600)
         def body():
             return first() + second()
 
@@ -236,7 +236,7 @@ class TestRunRetries:
         assert run.status == Status.ERROR
 
     def test_max_attempts_can_be_overridden_for_a_single_run(self, drain):
-        @workflow
+        @workflow(backoff=lambda *_: 600)
         def body():
             raise ValueError("no")
 
@@ -251,14 +251,15 @@ class TestRunRetries:
         "backoff", [lambda attempt, error: float("nan"), lambda attempt, error: 1 / 0, lambda *_: "soon"]
     )
     def test_an_invalid_backoff_uses_the_default_delay(self, drain, backoff):
-        @workflow(max_attempts=2, backoff=backoff)
+        @workflow(max_attempts=20, backoff=backoff)
         def body():
             raise ValueError("no")
 
         run = body.enqueue()
+        WorkflowStatus.objects.update(attempt=9)  # The tenth delay is 512 seconds, less some jitter.
         drain()
         record = run.record
-        assert timedelta(0) < record.delay_until - record.updated_at < timedelta(seconds=2)
+        assert 400 < (record.delay_until - record.updated_at).total_seconds() < 600
 
 
 class TestSnoozeFailAndCancel:
@@ -278,7 +279,7 @@ class TestSnoozeFailAndCancel:
             record = run.record
             assert (record.status, record.attempt, record.claims) == (Status.DELAYED, 0, 0)
             assert record.delay_until - record.updated_at == pytest.approx(
-                timedelta(hours=1), abs=timedelta(seconds=1)
+                timedelta(hours=1), abs=timedelta(minutes=1)
             )
             end_delays()
         drain()

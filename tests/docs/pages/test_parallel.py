@@ -77,11 +77,11 @@ def test_children_are_cancelled_only_with_cascade(page, cascade, status):
 
 
 def test_the_parent_reports_the_share_of_children_that_have_ended(page):
-    page.photos.resize.side_effect = ["1.jpg", Snooze(8), "2.jpg"]
+    page.photos.resize.side_effect = ["1.jpg", Snooze(60), "2.jpg"]
     run = page.publish_with_progress.enqueue([1, 2])
     advance(6)
     assert get_event(run.id, "progress") == 0.5
-    advance(6)
+    advance(60)
     assert (get_event(run.id, "progress"), run.status) == (1, Status.SUCCEEDED)
 
 

@@ -40,11 +40,11 @@ def test_a_started_run_does_not_expire_after_it_is_recovered_from_a_dead_worker(
     assert run.result() == "done"
 
 
-@pytest.mark.parametrize("end", [ValueError("again"), Snooze(1)], ids=["a retry", "a snooze"])
+@pytest.mark.parametrize("end", [ValueError("again"), Snooze(600)], ids=["a retry", "a snooze"])
 def test_a_started_run_does_not_expire_while_it_waits_for_a_retry(drain, end):
     ends = [end]
 
-    @workflow(name="tries", max_attempts=2)
+    @workflow(name="tries", max_attempts=2, backoff=lambda *_: 600)
     def body():
         if ends:
             raise ends.pop()

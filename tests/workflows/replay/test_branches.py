@@ -237,7 +237,7 @@ def test_a_retry_reverts_the_recv_and_set_event_calls_made_after_the_failed_step
         if refusals:
             raise ConnectionError(refusals.pop())
 
-    @workflow(name="branches.given_back", max_attempts=2)
+    @workflow(name="branches.given_back", max_attempts=2, backoff=lambda *_: 600)
     async def body():
         async def one():
             try:
