@@ -81,7 +81,7 @@ def test_git_ignores_the_data_but_not_other_files_in_the_chosen_folder(project):
 def test_a_second_database_is_created_in_the_running_server(project):
     name = "Ada's café"
     project.configure(f"DATABASES['other'] = DATABASES['default'] | {{'NAME': {name!r}, 'USER': 'ada'}}")
-    project.environment |= {"PGHOST": "/nowhere", "PGDATA": "/nowhere", "PGPORT": "1"}
+    project.environment |= {"PGHOST": "/nowhere", "PGDATA": "/nowhere", "PGPORT": "1", "PGSSLMODE": "require"}
     assert project.open_session().ask("SELECT current_database()") == "shop"
     for _ in range(2):
         assert project.sql("SELECT current_database()", "other") == name

@@ -83,12 +83,13 @@ def test_the_first_start_can_be_killed(project):
     assert project.sql("SELECT 1") == "1"
 
 
-def test_deleting_the_folder_of_a_running_server_gives_an_empty_database(project):
+@pytest.mark.parametrize("remove", [shutil.rmtree, lambda folder: folder.rename(folder.with_name("aside"))])
+def test_removing_the_folder_of_a_running_server_gives_an_empty_database(project, remove):
     old = project.open_session()
     project.sql(STORE)
     assert old.ask(READ) == "42"
     old_server = psutil.Process(project.server_pid)
-    shutil.rmtree(project.folder / ".devdb")
+    remove(project.folder / ".devdb")
 
     new = project.open_session()
     started = new.ask(STARTED)
@@ -122,3 +123,8 @@ def test_a_server_that_cannot_start_shows_its_log(project):
 def test_data_that_belongs_to_root_gives_an_error_that_suggests_chown(project):
     project.write(".devdb/pg18/PG_VERSION", "18")
     assert "chown" in project.manage("migrate", exit_code=1)
+
+
+def test_a_user_id_without_an_account_is_explained(project):
+    project.configure("import os; os.geteuid = lambda: 987654")
+    assert "Create an account" in project.manage("migrate", exit_code=1)

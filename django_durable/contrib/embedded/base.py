@@ -1,6 +1,6 @@
 """Django's PostgreSQL backend, extended to start the embedded server for the first connection.
 
-Loading the settings starts nothing, so commands such as `check` and `collectstatic` need no server.
+Loading the settings starts nothing, so a command such as `collectstatic` needs no server.
 """
 
 from __future__ import annotations
@@ -49,7 +49,9 @@ class DatabaseClient(client.DatabaseClient):
     ) -> tuple[list[str], dict[str, str] | None]:
         server = _start_server(settings_dict)
         arguments, environment = super().settings_to_cmd_args_env(settings_dict, parameters)
-        return [str(server.bin / "psql"), *arguments[1:]], environment
+        arguments[0] = str(server.bin / "psql")
+        # This psql has no SSL, so it rejects these variables if they are set for another server.
+        return arguments, {**(environment or {}), "PGSSLMODE": "disable", "PGCHANNELBINDING": "disable"}
 
 
 class DatabaseCreation(creation.DatabaseCreation):
@@ -57,9 +59,8 @@ class DatabaseCreation(creation.DatabaseCreation):
         """Settle the server's address and the test database's name. A test runner calls this first."""
         settings_dict = self.connection.settings_dict
         server = _start_server(settings_dict)
-        if not settings_dict["TEST"]["NAME"]:
-            name = reserve_test_name(server.root, TEST_DATABASE_PREFIX + settings_dict["NAME"])
-            settings_dict["TEST"] = {**settings_dict["TEST"], "NAME": name}
+        name = settings_dict["TEST"]["NAME"] or TEST_DATABASE_PREFIX + settings_dict["NAME"]
+        settings_dict["TEST"] = {**settings_dict["TEST"], "NAME": reserve_test_name(server.root, name)}
         return super().test_db_signature()
 
 
@@ -80,7 +81,7 @@ def _start_server(settings_dict: dict[str, Any]) -> Server:
     name = _get_name(settings_dict)
     server = _servers.get((root, name))
     try:
-        if server is None or server.is_deleted():
+        if server is None or not server.is_in_place():
             server = Server(root)
             server.start(name, {})
         elif not server.is_running():

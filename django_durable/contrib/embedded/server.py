@@ -80,9 +80,10 @@ class Server:
     def is_running(self) -> bool:
         return _is_locked(self.root / "server.lock")
 
-    def is_deleted(self) -> bool:
-        """Return whether the root folder has been deleted, even if there is a new one in its place."""
-        return os.fstat(self._users_lock).st_nlink == 0
+    def is_in_place(self) -> bool:
+        """Return False if the root folder has been moved or deleted, even if there is a new one by now."""
+        lock = self.root / "users.lock"
+        return lock.exists() and os.path.samestat(lock.stat(), os.fstat(self._users_lock))
 
     def start(self, dbname: str, extra: Mapping[str, str]) -> None:
         """Make sure that the server is running and has this database. `extra` are settings of PostgreSQL."""
@@ -235,8 +236,8 @@ def _register_user(root: Path) -> int:
         descriptor = _open_lock(root / "users.lock")
     except OSError as error:
         raise ServerError(
-            f"The embedded PostgreSQL can't use {root}: {error.strerror}. Make it a folder that you own, or "
-            "choose another with the database option 'data_dir'."
+            f"The embedded PostgreSQL can't use {root}: {error.strerror}. Make sure that you own it and all "
+            "its files, or choose another folder with the database option 'data_dir'."
         ) from error
     fcntl.flock(descriptor, fcntl.LOCK_SH)  # This waits only while the keeper is stopping the server.
     return descriptor
@@ -273,6 +274,13 @@ def _read_version(data: Path) -> int:
 def _choose_account(data: Path) -> dict[str, Any]:
     """Return the arguments for `subprocess` that select the server's account. PostgreSQL refuses root."""
     if os.geteuid() != 0:
+        try:
+            pwd.getpwuid(os.geteuid())
+        except KeyError:
+            raise ServerError(
+                f"PostgreSQL needs a name for the user id {os.geteuid()}. Create an account with that id, or "
+                "use another account."
+            ) from None
         return {}
     if data.exists():
         owner = data.stat()
@@ -315,13 +323,15 @@ def _copy_programs(programs: Path) -> Path:
     package = installation.parent
     copy = SHARED_FOLDER / f"bin-{_digest((programs / 'postgres').read_bytes())}"
     if not copy.exists():
-        SHARED_FOLDER.mkdir(parents=True, exist_ok=True)
+        with suppress(FileExistsError):
+            SHARED_FOLDER.mkdir(parents=True)
+            SHARED_FOLDER.chmod(0o755)
         new = Path(tempfile.mkdtemp(prefix="new-", dir=SHARED_FOLDER))
-        new.chmod(0o755)
         shutil.copytree(installation, new / "package" / installation.name, symlinks=True)
         # The programs of a wheel load their libraries from a folder beside the package.
         for libraries in package.parent.glob(f"{package.name}.libs"):
             shutil.copytree(libraries, new / libraries.name)
+        _run(["/bin/chmod", "-R", "a+rX", new])
         try:
             new.rename(copy)
         except OSError:  # Another process was faster.
@@ -330,7 +340,10 @@ def _copy_programs(programs: Path) -> Path:
 
 
 def _open_lock(path: Path) -> int:
-    return os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
+    descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600)
+    if os.geteuid() == 0:  # A command that is run with sudo must not lock out the folder's owner.
+        os.fchown(descriptor, path.parent.stat().st_uid, -1)
+    return descriptor
 
 
 def _try_lock(descriptor: int, mode: int) -> bool:
