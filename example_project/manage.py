@@ -1,5 +1,5 @@
 #!/usr/bin/env python
-"""The example shop's command line: `manage.py demo` shows everything in a minute."""
+"""Django's command-line utility for the example shop. Start with `manage.py demo`."""
 
 from __future__ import annotations
 

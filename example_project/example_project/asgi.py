@@ -1,4 +1,4 @@
-"""The ASGI entry of the example shop."""
+"""The ASGI application of the example project."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Letters as files: settings in the words of the Django that runs."""
+"""Email settings for each supported version of Django."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ BACKEND = "django.core.mail.backends.filebased.EmailBackend"
 
 
 def to_files(folder: Path) -> dict[str, Any]:
-    """Settings that put every e-mail into `folder`; Django 6.1 has one setting for what were two."""
+    """Return settings that write emails to files in `folder`. Django 6.1 uses `MAILERS` for this."""
     if django.VERSION >= (6, 1):
         return {"MAILERS": {"default": {"BACKEND": BACKEND, "OPTIONS": {"file_path": str(folder)}}}}
     return {"EMAIL_BACKEND": BACKEND, "EMAIL_FILE_PATH": str(folder)}

@@ -1,4 +1,4 @@
-"""The shop at the root, the admin beside it."""
+"""URL configuration for the example project."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The WSGI entry of the example shop."""
+"""The WSGI application of the example project."""
 
 from __future__ import annotations
 

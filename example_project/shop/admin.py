@@ -1,5 +1,3 @@
-"""The shop's tables in the admin, beside the workflows."""
-
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
@@ -24,13 +22,13 @@ from shop.workflows import raise_prices
 
 if TYPE_CHECKING:
     Admin = admin.ModelAdmin[Model]
-    Lines = admin.TabularInline[OrderLine, Order]
+    Inline = admin.TabularInline[OrderLine, Order]
 else:
-    Admin, Lines = admin.ModelAdmin, admin.TabularInline
+    Admin, Inline = admin.ModelAdmin, admin.TabularInline
 
 
-class ReadOnly(Admin):
-    """What only workflows write."""
+class ReadOnlyAdmin(Admin):
+    """A base class for models that only workflows should change."""
 
     def has_add_permission(self, request: HttpRequest) -> bool:
         return False
@@ -51,14 +49,14 @@ class ProductAdmin(Admin):
     actions = [batch_action(raise_prices, description="Raise the prices of selected products by a tenth")]
 
 
-class OrderLineInline(Lines):
+class OrderLineInline(Inline):
     model = OrderLine
     extra = 0
     raw_id_fields = ["product"]
 
 
 @admin.register(Order)
-class OrderAdmin(RunsPanel, ReadOnly):
+class OrderAdmin(RunsPanel, ReadOnlyAdmin):
     list_display = ["number", "email", "state", "total", "created_at"]
     list_filter = ["state", "card"]
     search_fields = ["=id", "email"]
@@ -70,37 +68,37 @@ class OrderAdmin(RunsPanel, ReadOnly):
 
 
 @admin.register(Stock)
-class StockAdmin(ReadOnly):
+class StockAdmin(ReadOnlyAdmin):
     list_display = ["product", "on_hand"]
     list_select_related = ["product"]
 
 
 @admin.register(StockMovement)
-class StockMovementAdmin(ReadOnly):
+class StockMovementAdmin(ReadOnlyAdmin):
     list_display = ["created_at", "product", "quantity", "reason", "order"]
     list_filter = ["reason"]
     list_select_related = ["product", "order"]
 
 
 @admin.register(Payment)
-class PaymentAdmin(ReadOnly):
+class PaymentAdmin(ReadOnlyAdmin):
     list_display = ["reference", "order_number", "amount", "requests", "created_at"]
     search_fields = ["=order_number"]
 
 
 @admin.register(Shipment)
-class ShipmentAdmin(ReadOnly):
+class ShipmentAdmin(ReadOnlyAdmin):
     list_display = ["tracking_number", "order", "payment_reference", "created_at"]
     list_select_related = ["order"]
 
 
 @admin.register(CatalogueImport)
-class CatalogueImportAdmin(ReadOnly):
+class CatalogueImportAdmin(ReadOnlyAdmin):
     list_display = ["pk", "version", "rows_done", "rows_total", "created_at", "finished_at"]
 
 
 @admin.register(BodyRun)
-class BodyRunAdmin(ReadOnly):
+class BodyRunAdmin(ReadOnlyAdmin):
     list_display = ["began_at", "workflow_id", "step", "part", "pid"]
     search_fields = ["=workflow_id"]
     list_filter = ["step"]

@@ -1,12 +1,12 @@
-"""The shop's app."""
-
 from __future__ import annotations
 
 from django.apps import AppConfig
 
 
 class ShopConfig(AppConfig):
-    """Windsock: prints of airports."""
-
     name = "shop"
     verbose_name = "Windsock shop"
+
+    def ready(self) -> None:
+        from shop import receivers  # noqa: F401
+        from shop.demo import probe  # noqa: F401

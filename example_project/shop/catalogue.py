@@ -1,7 +1,4 @@
-"""The public data behind the prints: `airports.csv` of the package airportsdata, read once a process.
-
-Codes, names and places are the file's; the prices are the shop's.
-"""
+"""Reads the catalogue from `airports.csv` in the airportsdata package, and assigns the prices."""
 
 from __future__ import annotations
 
@@ -14,15 +11,15 @@ from typing import NamedTuple
 
 SOURCE = "airportsdata"
 
-# the shop window: IATA codes, in the order shown
-WINDOW = """
+# The IATA codes of the featured products, in display order.
+FEATURED = """
     LHR JFK HND CDG SIN SYD GIB SXM LUA BRR KEF CPT
     SFO DXB AMS HKG GIG YVR ZRH NBO MAD FRA LAX EZE
 """
 
 
 class Row(NamedTuple):
-    """One line of the file."""
+    """An airport in the catalogue."""
 
     sku: str
     iata: str
@@ -41,24 +38,24 @@ class Row(NamedTuple):
 
 
 def release() -> str:
-    """Which release of the file is installed."""
+    """Return the installed version of the catalogue."""
     return version(SOURCE)
 
 
 @cache
 def rows() -> tuple[Row, ...]:
-    """Every line of the file, in its order."""
+    """Return all rows in file order."""
     with files(SOURCE).joinpath("airports.csv").open(encoding="utf-8") as file:
-        return tuple(_row(line) for line in csv.DictReader(file))
+        return tuple(_parse_row(line) for line in csv.DictReader(file))
 
 
-def window() -> list[Row]:
-    """The lines of the shop window, in the order shown."""
+def featured_rows() -> list[Row]:
+    """Return the rows of the featured products in display order."""
     by_code = {row.iata: row for row in rows() if row.iata}
-    return [by_code[code] for code in WINDOW.split() if code in by_code]
+    return [by_code[code] for code in FEATURED.split() if code in by_code]
 
 
-def _row(line: dict[str, str]) -> Row:
+def _parse_row(line: dict[str, str]) -> Row:
     return Row(
         sku=line["icao"],
         iata=line["iata"],

@@ -1,5 +1,3 @@
-"""What a customer fills in."""
-
 from __future__ import annotations
 
 from django import forms
@@ -8,11 +6,11 @@ from shop.models import Order
 
 
 class BuyForm(forms.Form):
-    """One print, straight to the till."""
+    """The checkout form for a single product."""
 
     quantity = forms.IntegerField(min_value=1, max_value=20, initial=1)
     email = forms.EmailField(
-        label="E-mail",
+        label="Email",
         max_length=254,
         widget=forms.EmailInput(attrs={"autocomplete": "email", "placeholder": "you@example.com"}),
     )

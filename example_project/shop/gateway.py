@@ -1,7 +1,7 @@
-"""A pretended payment provider: another company, another ledger, reached by a slow wire.
+"""A fake payment provider, with its own table and a delay.
 
-What it has charged stays charged whatever becomes of the shop's own transaction: its ledger is written by the
-connection "outside", which commits at once. As real ones do, it charges once per idempotency key.
+It writes through the separate connection "outside", so the shop's transactions can't roll back a charge.
+Like a real provider, it charges once per idempotency key.
 """
 
 from __future__ import annotations
@@ -16,21 +16,21 @@ from shop.models import Order, Payment
 
 
 class CardDeclined(Exception):
-    """The provider refuses the card; asking again changes nothing."""
+    """The card was declined. Retrying won't help."""
 
 
 class GatewayTimeout(Exception):
-    """No answer came. The card may or may not have been charged; asking again with the same key is safe."""
+    """The request timed out, and may have charged the card. It is safe to retry with the same key."""
 
 
 def charge(order_number: str, amount: Decimal, card: str, *, idempotency_key: str) -> str:
     """Charge the card once per `idempotency_key` and return the provider's reference."""
-    time.sleep(settings.SHOP_GATEWAY_SECONDS)  # the wire
+    time.sleep(settings.SHOP_GATEWAY_SECONDS)
     if card == Order.Card.DECLINED:
         raise CardDeclined("the bank declined the card")
-    payment = _enter(order_number, amount, idempotency_key)
+    payment = _record_payment(order_number, amount, idempotency_key)
     if card == Order.Card.FLAKY and payment.requests == 1:
-        raise GatewayTimeout("no answer from the payment provider")
+        raise GatewayTimeout("the payment provider didn't respond")
     return payment.reference
 
 
@@ -39,17 +39,17 @@ def find_charge(order_number: str) -> Payment | None:
 
 
 def refund(order_number: str, amount: Decimal) -> str:
-    """Give the money back, once an order, and return the provider's reference."""
+    """Refund an order at most once, and return the provider's reference."""
     time.sleep(settings.SHOP_GATEWAY_SECONDS)
-    return _enter(order_number, -amount, f"refund-{order_number}").reference
+    return _record_payment(order_number, -amount, f"refund-{order_number}").reference
 
 
-def _enter(order_number: str, amount: Decimal, idempotency_key: str) -> Payment:
-    ledger = Payment.objects.using("outside")
-    payment, is_new = ledger.get_or_create(
+def _record_payment(order_number: str, amount: Decimal, idempotency_key: str) -> Payment:
+    payments = Payment.objects.using("outside")
+    payment, created = payments.get_or_create(
         idempotency_key=idempotency_key, defaults={"order_number": order_number, "amount": amount}
     )
-    if not is_new:
-        ledger.filter(pk=payment.pk).update(requests=F("requests") + 1)
+    if not created:
+        payments.filter(pk=payment.pk).update(requests=F("requests") + 1)
         payment.refresh_from_db(using="outside")
     return payment

@@ -1,4 +1,4 @@
-"""One header: pages may load nothing but the shop's own files, and run no inline script or style."""
+"""A Content Security Policy that blocks third-party resources, and inline scripts and styles."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ View = Callable[[HttpRequest], HttpResponseBase]
 
 
 def content_security_policy(get_response: View) -> View:
-    """Send `POLICY` with each page but Django's error pages for developers, which style themselves inline."""
+    """Add the policy to every response except Django's debug pages, which use inline styles."""
 
-    def respond(request: HttpRequest) -> HttpResponseBase:
+    def middleware(request: HttpRequest) -> HttpResponseBase:
         response = get_response(request)
         if not (settings.DEBUG and response.status_code in {404, 500}):
             response.headers.setdefault("Content-Security-Policy", POLICY)
         return response
 
-    return respond
+    return middleware

@@ -1,4 +1,4 @@
-"""How far an order has come, read from the workflow's own records."""
+"""Builds the progress display of an order from its recorded steps."""
 
 from __future__ import annotations
 
@@ -7,26 +7,26 @@ from dataclasses import asdict, dataclass
 
 from django.http import HttpRequest
 
-from django_durable import Handle
+from django_durable import Handle, Status
 from django_durable.models import StepOutput, WorkflowStatus
 from shop.models import Order
 
-ENDED = frozenset({"SUCCESS", "ERROR", "CANCELLED", "MAX_RECOVERY_ATTEMPTS_EXCEEDED"})
-UNDER_WAY = frozenset({"PENDING", "WAITING"})
+ENDED = frozenset({Status.SUCCEEDED, Status.FAILED, Status.CANCELLED, Status.QUARANTINED})
+IN_PROGRESS = frozenset({Status.RUNNING, Status.WAITING})
 
 TITLES = {
-    "reserve": "Take the prints off the shelf",
+    "reserve": "Reserve the prints",
     "charge": "Charge the card",
-    "ship": "Hand the parcel to the carrier",
-    "release": "Put everything back",
+    "ship": "Ship the parcel",
+    "release": "Release the prints",
     "decline": "Close the order",
-    "confirm": "Write to you",
+    "confirm": "Send the email",
 }
 
 
 @dataclass(frozen=True)
 class Stage:
-    """One step as a customer sees it; `state` is done, failed, running or ahead."""
+    """A step as the customer sees it. `state` is "done", "failed", "running" or "pending"."""
 
     name: str
     title: str
@@ -36,7 +36,7 @@ class Stage:
 
 @dataclass(frozen=True)
 class Progress:
-    """`state` is in the words people see: how far the workflow is, and how the order ended."""
+    """An order's progress. `state` is the label of its run's status, or of the order's final state."""
 
     state: str
     tone: str
@@ -47,34 +47,35 @@ class Progress:
         return asdict(self)
 
 
-def of_order(order: Order) -> Progress:
-    """The order's stages: those recorded, the one that runs, and those that lie ahead."""
+def get_order_progress(order: Order) -> Progress:
+    """Return the order's progress, with its finished, running and pending stages."""
     workflow = WorkflowStatus.objects.filter(pk=order.workflow_id).first()
     if workflow is None:
         return Progress("Unknown", "failed", True, [])
-    # After a failure, the order continues in the runs that undo and close it.
-    runs = [workflow, *(run.record for run in Handle(workflow.pk).follow_ups())]
+    # The order continues in a child that sends the email, or after a failure in the undo and the handler.
+    children = WorkflowStatus.objects.filter(parent=workflow)
+    runs = [workflow, *children, *(run.record for run in Handle(workflow.pk).follow_ups())]
     outputs = {output.name: output for output in StepOutput.objects.filter(workflow__in=runs)}
     workflow = next((run for run in runs if run.status not in ENDED), runs[-1])
     names = _stage_names(outputs)
     running = next((name for name in names if name not in outputs), None)
-    if workflow.status not in UNDER_WAY:
+    if workflow.status not in IN_PROGRESS:
         running = None
     stages = [_stage(name, outputs.get(name), name == running) for name in names]
-    if workflow.status == "SUCCESS":  # what a customer wants to know is how the order ended
+    if workflow.status == Status.SUCCEEDED:  # Show whether the order was shipped or declined.
         order.refresh_from_db(fields=["state"])
         return Progress(order.get_state_display(), order.tone, True, stages)
     return Progress(workflow.get_status_display(), _tone(workflow), workflow.status in ENDED, stages)
 
 
-def is_of_an_import(request: HttpRequest, run_id: str) -> bool:
-    """Imports are no secret: everybody may see how far they are."""
+def is_import(request: HttpRequest, run_id: str) -> bool:
+    """Return whether the run is an import. The progress of imports is public."""
     return run_id.startswith("import-")
 
 
 def _stage_names(outputs: Mapping[str, StepOutput]) -> list[str]:
-    refused = "decline" in outputs or any(output.error is not None for output in outputs.values())
-    if not refused:
+    failed = {name for name, output in outputs.items() if output.error is not None}
+    if "decline" not in outputs and failed <= {"confirm"}:
         return ["reserve", "charge", "ship", "confirm"]
     charged = ["charge", "release"] if "charge" in outputs or "release" in outputs else []
     return ["reserve", *charged, "decline", "confirm"]
@@ -82,17 +83,17 @@ def _stage_names(outputs: Mapping[str, StepOutput]) -> list[str]:
 
 def _stage(name: str, output: StepOutput | None, running: bool) -> Stage:
     if output is None:
-        return Stage(name, TITLES[name], "running" if running else "ahead")
-    took = (output.completed_at - output.started_at).total_seconds() * 1000
-    tries = f", {output.attempts} tries" if output.attempts > 1 else ""
+        return Stage(name, TITLES[name], "running" if running else "pending")
+    duration = (output.completed_at - output.started_at).total_seconds() * 1000
+    attempts = f", {output.attempts} attempts" if output.attempts > 1 else ""
     return Stage(
-        name, TITLES[name], "failed" if output.error is not None else "done", f"{took:,.0f} ms{tries}"
+        name, TITLES[name], "failed" if output.error is not None else "done", f"{duration:,.0f} ms{attempts}"
     )
 
 
 def _tone(workflow: WorkflowStatus) -> str:
-    if workflow.status == "SUCCESS":
+    if workflow.status == Status.SUCCEEDED:
         return "done"
     if workflow.status in ENDED:
         return "failed"
-    return "running" if workflow.status in UNDER_WAY else "ahead"
+    return "running" if workflow.status in IN_PROGRESS else "pending"

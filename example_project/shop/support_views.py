@@ -12,7 +12,7 @@ from django.views.decorators.http import require_GET, require_POST
 
 from django_durable import read_stream
 from django_durable.models import WorkflowStatus
-from shop import counter
+from shop import orders
 from shop.forms import QuestionForm
 from shop.models import Order
 
@@ -23,29 +23,29 @@ def ask(request: HttpRequest, pk: int) -> HttpResponse:
     order, form = get_object_or_404(Order, pk=pk), QuestionForm(request.POST)
     if not form.is_valid():
         return redirect(order)
-    return redirect("shop:question", counter.ask_support(order, form.cleaned_data["question"]))
+    return redirect("shop:question", orders.ask_support(order, form.cleaned_data["question"]))
 
 
 @require_GET
 def question(request: HttpRequest, run_id: str) -> HttpResponse:
-    return render(request, "shop/question.html", {"run_id": _known(run_id)})
+    return render(request, "shop/question.html", {"run_id": _check_run_id(run_id)})
 
 
 @never_cache
 @require_GET
 def events(request: HttpRequest, run_id: str) -> StreamingHttpResponse:
-    """What the agent does, as server-sent events, until it has answered."""
-    return StreamingHttpResponse(_lines(_known(run_id)), content_type="text/event-stream")
+    """Stream the agent's progress as server-sent events, until it has answered."""
+    return StreamingHttpResponse(_stream_events(_check_run_id(run_id)), content_type="text/event-stream")
 
 
-def _lines(run_id: str) -> Iterator[str]:
+def _stream_events(run_id: str) -> Iterator[str]:
     for value in read_stream(run_id, "support"):
         yield f"data: {json.dumps(value)}\n\n"
     yield "event: end\ndata:\n\n"
 
 
-def _known(run_id: str) -> str:
-    """Nobody sees another run of the shop here."""
+def _check_run_id(run_id: str) -> str:
+    """Return the id if it belongs to a support run, and raise Http404 otherwise."""
     if not WorkflowStatus.objects.filter(pk=run_id, name="shop.support").exists():
         raise Http404
     return run_id

@@ -1,13 +1,14 @@
-"""A small job without steps, by Django's own API for tasks."""
+"""A background job that needs no steps, written with Django's Tasks API."""
 
 from __future__ import annotations
 
 from django_durable.tasks import task
-from shop import post
+from shop import emails
 from shop.models import Order
 
 
-@task(max_attempts=5, unique="{order_id}")
-def send_letter_again(order_id: int) -> None:
+# Stored runs refer to a task by name, so the name stays the same when its function is renamed.
+@task(name="shop.tasks.send_letter_again", max_attempts=5, unique="{order_id}")
+def resend_confirmation(order_id: int) -> None:
     order = Order.objects.get(pk=order_id)
-    post.confirm(order, f"{order.number}-again")
+    emails.send_confirmation(order, f"{order.number}-again")

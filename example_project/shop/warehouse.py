@@ -1,7 +1,7 @@
-"""The shelf: taking prints off it for an order, putting them back, handing parcels out.
+"""Reserves, releases and ships stock.
 
-Each function here expects to run inside a transaction and takes its locks in order of product, so that two
-orders for the same prints wait for each other instead of blocking each other for good.
+Call these functions inside a transaction. They lock rows in product order, so that concurrent orders for the
+same products can't deadlock.
 """
 
 from __future__ import annotations
@@ -17,49 +17,53 @@ Reason = StockMovement.Reason
 
 
 class OutOfStock(Exception):
-    """The shelf holds fewer prints than an order needs."""
+    """There isn't enough stock for an order."""
 
 
 def reserve(order: Order) -> None:
-    """Take the order's prints off the shelf; raise `OutOfStock` if there are too few of one."""
+    """Reserve the stock for an order, or raise `OutOfStock`."""
     wanted = Counter[int]()
     for line in order.lines.all():
         wanted[line.product_id] += line.quantity
-    shelf = _lock_shelf(wanted)
+    on_hand = _lock_stock(wanted)
     for product_id, quantity in sorted(wanted.items()):
-        if product_id in shelf and shelf[product_id] < quantity:
-            raise OutOfStock(f"only {shelf[product_id]} of {_code(product_id)} left, {quantity} ordered")
+        if product_id in on_hand and on_hand[product_id] < quantity:
+            raise OutOfStock(
+                f"only {on_hand[product_id]} of {_get_product_code(product_id)} left, {quantity} ordered"
+            )
     for product_id, quantity in sorted(wanted.items()):
-        _move(order, product_id, -quantity, Reason.RESERVATION, product_id in shelf)
+        _record_movement(order, product_id, -quantity, Reason.RESERVATION, product_id in on_hand)
 
 
 def release(order: Order) -> None:
-    """Put back whatever `reserve` took."""
-    taken = list(order.movements.filter(reason=Reason.RESERVATION).order_by("product_id"))
-    _lock_shelf(movement.product_id for movement in taken)
-    for movement in taken:
-        _move(order, movement.product_id, -movement.quantity, Reason.RELEASE, movement.from_shelf)
+    """Release the stock that is reserved for an order and is still in the warehouse."""
+    if order.shipments.exists():
+        return
+    reservations = list(order.movements.filter(reason=Reason.RESERVATION).order_by("product_id"))
+    _lock_stock(movement.product_id for movement in reservations)
+    for movement in reservations:
+        _record_movement(order, movement.product_id, -movement.quantity, Reason.RELEASE, movement.from_shelf)
 
 
 def ship(order: Order, payment_reference: str) -> Shipment:
-    """Hand the parcel to the carrier."""
+    """Mark the order as shipped, and create its shipment."""
     Order.objects.filter(pk=order.pk).update(state=Order.State.SHIPPED)
     return Shipment.objects.create(order=order, payment_reference=payment_reference)
 
 
 def receive(product: Product, quantity: int) -> None:
-    """Put a delivery on the shelf; the print is kept in stock from then on."""
+    """Add a delivery to a product's stock."""
     Stock.objects.get_or_create(product=product)
     Stock.objects.filter(product=product).update(on_hand=F("on_hand") + quantity)
     StockMovement.objects.create(product=product, quantity=quantity, reason=Reason.DELIVERY)
 
 
-def _lock_shelf(product_ids: Iterable[int]) -> dict[int, int]:
+def _lock_stock(product_ids: Iterable[int]) -> dict[int, int]:
     rows = Stock.objects.select_for_update().filter(pk__in=list(product_ids)).order_by("pk")
     return dict(rows.values_list("pk", "on_hand"))
 
 
-def _move(order: Order, product_id: int, quantity: int, reason: str, from_shelf: bool) -> None:
+def _record_movement(order: Order, product_id: int, quantity: int, reason: str, from_shelf: bool) -> None:
     if from_shelf:
         Stock.objects.filter(pk=product_id).update(on_hand=F("on_hand") + quantity)
     StockMovement.objects.create(
@@ -67,5 +71,5 @@ def _move(order: Order, product_id: int, quantity: int, reason: str, from_shelf:
     )
 
 
-def _code(product_id: int) -> str:
+def _get_product_code(product_id: int) -> str:
     return Product.objects.get(pk=product_id).code

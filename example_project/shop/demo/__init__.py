@@ -1,1 +1,1 @@
-"""The demo: real workers, real orders, a kill -9 in the middle, then a count of what was lost or doubled."""
+"""The demo kills a worker while it processes orders, and checks that nothing was lost or duplicated."""

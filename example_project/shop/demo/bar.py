@@ -1,32 +1,32 @@
-"""A progress bar: redrawn in place on a terminal, a line now and then elsewhere."""
+"""A progress bar that is redrawn in place on a terminal, and printed as separate lines otherwise."""
 
 from __future__ import annotations
 
 from django.core.management.base import OutputWrapper
 
 WIDTH = 30
-LINES = 10  # how many lines a whole run prints where nothing can be redrawn
+LINES = 10  # The number of updates to print if the output isn't a terminal.
 
 
-class Bar:
-    """Draws a share between 0 and 1, and the words beside it."""
+class ProgressBar:
+    """Displays a fraction between 0 and 1, followed by a label."""
 
     def __init__(self, out: OutputWrapper) -> None:
         self.out = out
-        self.is_live = out.isatty()
+        self.is_terminal = out.isatty()
         self._drawn = -1
         self._is_open = False
 
-    def show(self, share: float, words: str) -> None:
-        if self.is_live:
-            self.out.write(f"\r\033[K  {_strip(share)} {share:4.0%}  {words}", ending="")
+    def update(self, fraction: float, label: str) -> None:
+        if self.is_terminal:
+            self.out.write(f"\r\033[K  {_render(fraction)} {fraction:4.0%}  {label}", ending="")
             self.out.flush()
             self._is_open = True
-        elif int(share * LINES) > self._drawn:
-            self._drawn = int(share * LINES)
-            self.say(f"  {_strip(share)} {share:4.0%}  {words}")
+        elif int(fraction * LINES) > self._drawn:
+            self._drawn = int(fraction * LINES)
+            self.print(f"  {_render(fraction)} {fraction:4.0%}  {label}")
 
-    def say(self, line: str) -> None:
+    def print(self, line: str) -> None:
         """Print a line above the bar."""
         if self._is_open:
             self.out.write("\r\033[K", ending="")
@@ -35,12 +35,12 @@ class Bar:
         self.out.flush()
 
     def close(self) -> None:
-        """Leave the last state of the bar standing."""
+        """End the bar's line, so that later output doesn't overwrite it."""
         if self._is_open:
             self.out.write("")
             self._is_open = False
 
 
-def _strip(share: float) -> str:
-    filled = round(share * WIDTH)
+def _render(fraction: float) -> str:
+    filled = round(fraction * WIDTH)
     return f"[{'#' * filled}{'-' * (WIDTH - filled)}]"

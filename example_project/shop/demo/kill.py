@@ -1,4 +1,4 @@
-"""kill -9, in the middle of the work, with the proof that it was the middle."""
+"""Kills a worker at a moment when it is executing runs."""
 
 from __future__ import annotations
 
@@ -10,68 +10,65 @@ from uuid import UUID
 
 from django.db import connection
 
+from django_durable import Status
 from django_durable.models import WorkflowStatus
-from shop.demo.work import Done, Work
+from shop.demo.work import Progress, Work
 from shop.demo.worker import Worker
 
-Held = dict[str, UUID]
-MOMENT = 0.25  # seconds: long enough for a statement to end
+SETTLE_INTERVAL = 0.25  # seconds
 
 
 @dataclass(frozen=True)
 class Kill:
-    """Who was killed, when by the database's clock, and which workflows it left running."""
+    """The killed worker, the database's time when it stopped, and the executor of each of its runs."""
 
-    victim: Worker
+    worker: Worker
     at: datetime
-    held: list[str]
+    executors: dict[str, UUID]
+
+    @property
+    def run_ids(self) -> list[str]:
+        return list(self.executors)
 
 
-def is_time(work: Work, done: Done) -> bool:
-    """A quarter of the rows are in, or a third of the orders, whichever comes first."""
-    return done.rows * 4 >= work.catalogue_import.rows_total or done.orders * 3 >= len(work.orders)
+def is_due(work: Work, progress: Progress) -> bool:
+    """Return whether a quarter of the rows or a third of the orders are done."""
+    return progress.rows * 4 >= work.catalogue_import.rows_total or progress.orders * 3 >= len(work.orders)
 
 
-def strike(workers: Sequence[Worker], work: Work) -> Kill | None:
-    """Kill the worker that runs the import, else any that runs something; None if none does just now.
-
-    It is frozen first, so that it can't finish what it holds between the look and the kill.
-    """
+def kill_busy_worker(workers: Sequence[Worker], work: Work) -> Kill | None:
+    """Kill a busy worker, preferably the one with the import. Return None if all workers are idle."""
     import_id = work.catalogue_import.workflow_id
-    for worker in sorted(workers, key=lambda worker: import_id not in held_by(worker)):
-        worker.freeze()
-        held = held_by(worker)
-        if held:
-            at = _database_clock()
-            worker.kill()
-            return Kill(worker, at, _left_by_the_dead(held))
-        worker.thaw()
+    for worker in sorted(workers, key=lambda worker: import_id not in _get_runs(worker)):
+        worker.pause()  # Otherwise it could finish its runs between the query and the kill.
+        try:
+            at = _get_database_time()
+            if runs := _get_settled_runs(worker):
+                worker.kill()
+                return Kill(worker, at, runs)
+        finally:
+            if not worker.is_killed:
+                worker.resume()
     return None
 
 
-def held_by(worker: Worker) -> Held:
-    """The workflows that are running in this worker's processes, and the executor that each belongs to."""
-    running = WorkflowStatus.objects.filter(status="PENDING", executor__isnull=False).order_by("started_at")
-    rows = running.values_list("pk", "executor", "executor__pid")
-    return {workflow: executor for workflow, executor, pid in rows if worker.owns(pid)}
+def _get_runs(worker: Worker) -> dict[str, UUID]:
+    """Map the id of each run that the worker is executing to its executor."""
+    running = WorkflowStatus.objects.filter(status=Status.RUNNING, executor__isnull=False)
+    rows = running.order_by("started_at").values_list("pk", "executor", "executor__pid")
+    return {run_id: executor for run_id, executor, pid in rows if worker.owns(pid)}
 
 
-def _left_by_the_dead(held: Held) -> list[str]:
-    """What it still holds once the statements that it had sent before it froze are through.
-
-    Nobody takes anything from it meanwhile: its lease runs for seconds yet.
-    """
-    left, before = dict(held), None
-    while left != before:
-        before = left
-        time.sleep(MOMENT)
-        running = WorkflowStatus.objects.filter(pk__in=left, status="PENDING")
-        executors = dict(running.values_list("pk", "executor"))
-        left = {pk: executor for pk, executor in left.items() if executors.get(pk) == executor}
-    return list(left)
+def _get_settled_runs(worker: Worker) -> dict[str, UUID]:
+    """Return a paused worker's runs, once the statements that it has already sent stop changing them."""
+    runs, previous = _get_runs(worker), None
+    while runs and runs != previous:
+        time.sleep(SETTLE_INTERVAL)
+        runs, previous = _get_runs(worker), runs
+    return runs
 
 
-def _database_clock() -> datetime:
+def _get_database_time() -> datetime:
     with connection.cursor() as cursor:
         cursor.execute("SELECT clock_timestamp()")
         now: datetime = cursor.fetchone()[0]

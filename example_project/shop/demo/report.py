@@ -1,4 +1,4 @@
-"""What the demo prints."""
+"""The demo's output."""
 
 from __future__ import annotations
 
@@ -11,83 +11,84 @@ from django.conf import settings
 from django.db import connection
 from django.utils import timezone
 
-from shop.demo.bar import Bar
-from shop.demo.evidence import Evidence
+from shop.demo.bar import ProgressBar
+from shop.demo.checks import Finding
 from shop.demo.kill import Kill
-from shop.demo.verdict import Finding
-from shop.demo.work import Done, Work
+from shop.demo.results import Results
+from shop.demo.work import Progress, Work
 from shop.demo.worker import Worker
 
 SITE = "http://127.0.0.1:8000/"
-SHOWN = 5  # problems of one kind that are printed in full
+MAX_ITEMS = 5  # Longer lists are truncated.
 
 
-def say_title(bar: Bar) -> None:
-    """Before the first question to the database: a new server takes seconds to be made."""
-    bar.say("Windsock, prints of airports: durable workflows under fire\n")
+def print_title(bar: ProgressBar) -> None:
+    bar.print("Windsock demo: kill a worker, and check that its workflows still finish\n")
 
 
-def say_setting(bar: Bar, admin: str) -> None:
+def print_setup(bar: ProgressBar, admin: str) -> None:
     major, minor = connection.get_database_version()
-    where = "DATABASE_URL" if settings.DATABASE_URL else _short(settings.DEVDB_ROOT)
-    _say(bar, "database", f"PostgreSQL {major}.{minor}, {where}")
-    _say(bar, "admin", admin)
+    where = "DATABASE_URL" if settings.DATABASE_URL else _shorten(settings.DEVDB_ROOT)
+    _print_row(bar, "database", f"PostgreSQL {major}.{minor}, {where}")
+    _print_row(bar, "admin", admin)
 
 
-def say_leftovers(bar: Bar, count: int) -> None:
+def print_leftovers(bar: ProgressBar, count: int) -> None:
     if count:
-        _say(bar, "left over", f"{count} workflows of an interrupted run, done along the way")
+        _print_row(bar, "earlier", f"{count} unfinished run(s) from before this demo will also continue")
 
 
-def say_workers(bar: Bar, workers: Sequence[Worker], slots: int) -> None:
+def print_workers(bar: ProgressBar, workers: Sequence[Worker], slots: int) -> None:
     names = ", ".join(f"{worker.name} (process {worker.pid})" for worker in workers)
-    _say(bar, "workers", f"{names}; {slots} slots each")
+    _print_row(bar, "workers", f"{names}; {slots} slots each")
 
 
-def say_work(bar: Bar, work: Work) -> None:
+def print_work(bar: ProgressBar, work: Work) -> None:
     rows = work.catalogue_import.rows_total
     release = work.catalogue_import.version
-    _say(bar, "work", f"{len(work.orders)} orders, an import of {rows:,} airports (airportsdata {release})\n")
+    _print_row(
+        bar, "work", f"{len(work.orders)} orders, an import of {rows:,} airports (airportsdata {release})\n"
+    )
 
 
-def say_kill(bar: Bar, kill: Kill, done: Done) -> None:
-    named = ", ".join(sorted(kill.held, key=_import_first)[:SHOWN])
-    others = f" and {len(kill.held) - SHOWN} more" if len(kill.held) > SHOWN else ""
-    bar.say(f"\n  {_now()}  kill -9 worker {kill.victim.name} (process {kill.victim.pid})")
-    bar.say(f"            {len(kill.held)} workflows were running in it: {named}{others}")
-    bar.say(f"            the import stood at row {done.rows:,}\n")
+def print_kill(bar: ProgressBar, kill: Kill, progress: Progress) -> None:
+    named = ", ".join(sorted(kill.run_ids, key=_import_first)[:MAX_ITEMS])
+    others = f" and {len(kill.run_ids) - MAX_ITEMS} more" if len(kill.run_ids) > MAX_ITEMS else ""
+    bar.print(f"\n  {_now()}  kill -9 worker {kill.worker.name} (process {kill.worker.pid})")
+    bar.print(f"            {len(kill.run_ids)} workflows were running in it: {named}{others}")
+    bar.print(f"            the import had reached row {progress.rows:,}\n")
 
 
-def say_findings(bar: Bar, findings: Sequence[Finding]) -> None:
-    """Print each answer, and the problems below it."""
-    bar.say("\nWhat happened")
+def print_findings(bar: ProgressBar, findings: Sequence[Finding]) -> None:
+    """Print the result of each check, followed by any problems."""
+    bar.print("\nChecks")
     for finding in findings:
-        bar.say(f"  {'WRONG' if finding.problems else 'ok':<5} {finding.title:<9} {finding.words}")
-        for problem in finding.problems[:SHOWN]:
-            bar.say(f"          - {problem}")
-        if len(finding.problems) > SHOWN:
-            bar.say(f"          - and {len(finding.problems) - SHOWN} more")
+        bar.print(f"  {'WRONG' if finding.problems else 'ok':<5} {finding.title:<9} {finding.summary}")
+        for problem in finding.problems[:MAX_ITEMS]:
+            bar.print(f"          - {problem}")
+        if len(finding.problems) > MAX_ITEMS:
+            bar.print(f"          - and {len(finding.problems) - MAX_ITEMS} more")
 
 
-def say_rate(bar: Bar, evidence: Evidence, took: float) -> None:
-    orders, steps = len(evidence.orders), len(evidence.records)
-    rows = evidence.work.catalogue_import.rows_total
-    speed = f"{orders / took:,.0f} orders, {steps / took:,.0f} steps and {rows / took:,.0f} rows a second"
-    bar.say(f"        {'time':<9} {took:.1f} s, the wait for the dead worker's lease included: {speed}")
+def print_rate(bar: ProgressBar, results: Results, elapsed: float) -> None:
+    orders, steps = len(results.orders), len(results.records)
+    rows = results.work.catalogue_import.rows_total
+    speed = f"{orders / elapsed:,.0f} orders, {steps / elapsed:,.0f} steps and {rows / elapsed:,.0f} rows/s"
+    bar.print(f"        {'time':<9} {elapsed:.1f} s, including the wait for the lease to expire: {speed}")
 
 
-def say_where_to_click(bar: Bar, question: str) -> None:
-    manage = f"{_short(sys.executable)} {_short(settings.BASE_DIR / 'manage.py')}"
-    bar.say(f"\nNow have a look: two terminals, then {SITE} and {SITE}admin/")
-    bar.say(f"  {manage} runserver")
-    bar.say(f"  {manage} run_queues\n")
-    bar.say("A customer wants a refund, which you have to approve. The first page is live, so keep it open:")
-    bar.say(f"  the customer sees  {SITE}questions/{question}/")
-    bar.say(f"  you approve it at  {SITE}admin/durable/workflowstatus/{question}/change/\n")
+def print_next_steps(bar: ProgressBar, question: str) -> None:
+    manage = f"{_shorten(sys.executable)} {_shorten(settings.BASE_DIR / 'manage.py')}"
+    bar.print(f"\nTo explore, run these in two terminals, and open {SITE} or {SITE}admin/")
+    bar.print(f"  {manage} runserver")
+    bar.print(f"  {manage} run_queues\n")
+    bar.print("A refund needs your approval. Keep the customer's page open to see it update:")
+    bar.print(f"  customer's page  {SITE}questions/{question}/")
+    bar.print(f"  approval page    {SITE}admin/durable/workflowstatus/{question}/change/\n")
 
 
-def _say(bar: Bar, title: str, words: str) -> None:
-    bar.say(f"  {title:<9} {words}")
+def _print_row(bar: ProgressBar, title: str, text: str) -> None:
+    bar.print(f"  {title:<9} {text}")
 
 
 def _import_first(workflow_id: str) -> bool:
@@ -98,6 +99,6 @@ def _now() -> str:
     return timezone.localtime().strftime("%H:%M:%S")
 
 
-def _short(path: str | Path) -> str:
-    """From here, if that is shorter."""
+def _shorten(path: str | Path) -> str:
+    """Return the relative or the absolute path, whichever is shorter."""
     return min(os.path.relpath(path), str(path), key=len)

@@ -1,4 +1,4 @@
-"""The work of one demo, and how much of it is done."""
+"""The demo's orders and import, and their progress."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from shop.progress import ENDED
 
 
 @dataclass(frozen=True)
-class Done:
-    """How much has been done by now."""
+class Progress:
+    """The numbers of finished orders and imported rows at one moment."""
 
     orders: int
     rows: int
-    is_import_ended: bool
+    has_import_ended: bool
 
 
 class Work:
@@ -33,28 +33,28 @@ class Work:
         return [*(order.workflow_id for order in self.orders), self.catalogue_import.workflow_id]
 
     def workflows(self) -> dict[str, WorkflowStatus]:
-        """The runs of the orders and the import, and those that undo and close declined orders."""
+        """Return the runs of the orders and the import, with their children and follow-ups."""
         return {workflow.pk: workflow for workflow in self._runs()}
 
     def _runs(self) -> QuerySet[WorkflowStatus]:
         ids = self.workflow_ids
         runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.all()
-        return runs.filter(Q(pk__in=ids) | Q(headers__follows__in=ids))
+        return runs.filter(Q(pk__in=ids) | Q(parent__in=ids) | Q(headers__follows__in=ids))
 
-    def look(self) -> Done:
-        unfinished = self._runs().exclude(status__in=ENDED).values_list("pk", "headers__follows")
-        ended = set(self.workflow_ids) - {follows or pk for pk, follows in unfinished}
+    def get_progress(self) -> Progress:
+        unfinished = self._runs().exclude(status__in=ENDED).values_list("pk", "parent", "headers__follows")
+        ended = set(self.workflow_ids) - {follows or parent or pk for pk, parent, follows in unfinished}
         rows = CatalogueImport.objects.values_list("rows_done", flat=True).get(pk=self.catalogue_import.pk)
         import_id = self.catalogue_import.workflow_id
-        return Done(len(ended - {import_id}), rows, import_id in ended)
+        return Progress(len(ended - {import_id}), rows, import_id in ended)
 
-    def is_done(self, done: Done) -> bool:
-        return done.is_import_ended and done.orders == len(self.orders)
+    def is_done(self, progress: Progress) -> bool:
+        return progress.has_import_ended and progress.orders == len(self.orders)
 
-    def share(self, done: Done) -> float:
-        """Orders and rows weigh the same."""
-        return (done.orders / len(self.orders) + done.rows / self.catalogue_import.rows_total) / 2
+    def fraction(self, progress: Progress) -> float:
+        """Return the overall progress from 0 to 1, giving the orders and the import equal weight."""
+        return (progress.orders / len(self.orders) + progress.rows / self.catalogue_import.rows_total) / 2
 
-    def words(self, done: Done) -> str:
+    def describe(self, progress: Progress) -> str:
         total = self.catalogue_import.rows_total
-        return f"orders {done.orders}/{len(self.orders)}  rows {done.rows:,}/{total:,}"
+        return f"orders {progress.orders}/{len(self.orders)}  rows {progress.rows:,}/{total:,}"

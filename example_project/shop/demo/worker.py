@@ -1,4 +1,4 @@
-"""A worker as a real process, to be started, frozen, killed and stopped."""
+"""Starts and controls a worker process."""
 
 from __future__ import annotations
 
@@ -12,12 +12,14 @@ from pathlib import Path
 
 from django.conf import settings
 
+from django_durable.models import Executor
+
 PR_SET_PDEATHSIG = 1
-GRACE = 15  # seconds to drain
+STOP_TIMEOUT = 15  # seconds
 
 
 class Worker:
-    """`manage.py run_queues` and whatever it starts, in a process group of its own."""
+    """A `manage.py run_queues` process, in its own process group."""
 
     def __init__(self, name: str, slots: int, environ: Mapping[str, str]) -> None:
         self.name = name
@@ -36,7 +38,7 @@ class Worker:
                 stdout=log,
                 stderr=subprocess.STDOUT,
                 env={**os.environ, **environ},
-                start_new_session=True,  # Ctrl-C reaches the demo alone, which then stops its workers
+                start_new_session=True,  # Ctrl-C reaches only the demo, which then stops its workers.
                 preexec_fn=_end_with_parent if sys.platform == "linux" else None,
             )
 
@@ -45,43 +47,45 @@ class Worker:
         return self.process.pid
 
     @property
-    def runs(self) -> bool:
+    def is_running(self) -> bool:
         return self.process.poll() is None
 
+    def is_ready(self) -> bool:
+        """Return whether the worker has registered itself in the database."""
+        return any(self.owns(pid) for pid in Executor.objects.alive().values_list("pid", flat=True))
+
     def owns(self, pid: int) -> bool:
-        """Whether the process `pid` is this worker or one that it started."""
+        """Return whether `pid` is this worker or one of its child processes."""
         try:
             return os.getpgid(pid) == self.pid
         except ProcessLookupError:
             return False
 
-    def freeze(self) -> None:
-        """Stop it in mid-air, so that what it holds can be read."""
+    def pause(self) -> None:
         os.killpg(self.pid, signal.SIGSTOP)
 
-    def thaw(self) -> None:
+    def resume(self) -> None:
         os.killpg(self.pid, signal.SIGCONT)
 
     def kill(self) -> None:
-        """kill -9: it gets no chance to say or write anything more."""
+        """Send SIGKILL, which gives the worker no chance to clean up."""
         self.is_killed = True
         os.killpg(self.pid, signal.SIGKILL)
         self.process.wait()
 
-    def ask_to_stop(self) -> None:
-        if self.runs:
+    def terminate(self) -> None:
+        if self.is_running:
             self.process.terminate()
 
     def wait(self) -> None:
-        """Wait for the end; one that does not come in time is forced."""
+        """Wait for the worker to exit, and kill it if that takes too long."""
         try:
-            self.process.wait(GRACE)
+            self.process.wait(STOP_TIMEOUT)
         except subprocess.TimeoutExpired:
             os.killpg(self.pid, signal.SIGKILL)
             self.process.wait()
 
-    def last_words(self) -> str:
-        """The end of its log."""
+    def read_log_tail(self) -> str:
         return "\n".join(self.log.read_text(errors="replace").splitlines()[-15:])
 
 
@@ -92,5 +96,5 @@ def _log_folder() -> Path:
 
 
 def _end_with_parent() -> None:
-    """Ask the kernel to stop this process should the demo itself be killed."""
+    """Ask the kernel to terminate this process if the demo is killed."""
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGTERM)

@@ -1,5 +1,3 @@
-"""The shop's tables, one noun a file."""
-
 from __future__ import annotations
 
 from shop.models.body_run import BodyRun

@@ -1,4 +1,4 @@
-"""The shop's probe: how often the body of a step really began."""
+"""The table of the demo's probe. See `shop.demo.probe`."""
 
 from __future__ import annotations
 
@@ -7,22 +7,21 @@ from django.db.models.expressions import Func
 
 
 class ClockTimestamp(Func):
-    """The database's clock at this very moment; `Now` would give the start of the transaction."""
+    """The database's current time, which advances even within a statement or a transaction."""
 
     template = "clock_timestamp()"
     output_field = models.DateTimeField()
 
 
 class BodyRun(models.Model):
-    """One beginning of a step's body.
+    """An execution of a step's body, whether or not it finished.
 
-    Written by a connection of its own that commits at once, so it stays even if the process is killed in the
-    next instant and everything the step did is rolled back.
+    It is written through a separate connection, so it remains if the step is rolled back.
     """
 
     workflow_id = models.CharField(max_length=255)
     step = models.CharField(max_length=100)
-    part = models.PositiveIntegerField(default=0, help_text="Which of several steps of one name: the chunk.")
+    part = models.PositiveIntegerField("step number", default=0)
     pid = models.PositiveIntegerField("process")
     began_at = models.DateTimeField(db_default=ClockTimestamp())
 

@@ -7,7 +7,7 @@ from django.urls import reverse
 
 
 class CatalogueImport(models.Model):
-    """One import of the catalogue file. Its `shop.import_catalogue` workflow does it chunk by chunk."""
+    """An import of the catalogue, which the `import_catalogue` workflow performs in chunks."""
 
     version = models.CharField(max_length=20, help_text="Release of the data file.")
     rows_total = models.PositiveIntegerField()
@@ -35,15 +35,15 @@ class CatalogueImport(models.Model):
 
     @property
     def chunks(self) -> list[range]:
-        """The rows of each step, as ranges of places in the file."""
+        """The range of row numbers for each step."""
         size = self.chunk_size
         return [range(start, min(start + size, self.rows_total)) for start in range(0, self.rows_total, size)]
 
 
 class ImportedRow(models.Model):
-    """One line of the file as one import brought it in.
+    """A row that an import has processed.
 
-    Not unique per line on purpose: a chunk that took effect twice would show here as doubled lines.
+    There is deliberately no unique constraint, so that the demo can detect a chunk that was imported twice.
     """
 
     catalogue_import = models.ForeignKey(CatalogueImport, models.CASCADE, related_name="rows")

@@ -1,4 +1,4 @@
-"""What a customer asked for."""
+"""Orders and their lines."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from shop.models.product import Product
 
 
 class Order(models.Model):
-    """One order of a customer. Its `shop.fulfil` workflow carries it from placed to shipped."""
+    """A customer's order, which is processed by the `fulfil` workflow."""
 
     class State(models.TextChoices):
         PLACED = "placed", "Placed"
@@ -20,13 +20,13 @@ class Order(models.Model):
         DECLINED = "declined", "Declined"
 
     class Card(models.TextChoices):
-        """Cards that the pretended payment provider knows."""
+        """The test cards of the fake payment provider."""
 
         WORKS = "works", "4242 4242 4242 4242: works"
-        FLAKY = "flaky", "4000 0000 0000 0119: the first answer is lost, then works"
+        FLAKY = "flaky", "4000 0000 0000 0119: times out once, then works"
         DECLINED = "declined", "4000 0000 0000 0002: is declined"
 
-    email = models.EmailField("e-mail")
+    email = models.EmailField()
     card = models.CharField("test card", max_length=8, choices=Card, default=Card.WORKS)
     state = models.CharField(max_length=8, choices=State, default=State.PLACED)
     note = models.CharField(max_length=200, blank=True, help_text="Why it was declined.")
@@ -46,30 +46,30 @@ class Order(models.Model):
 
     @property
     def number(self) -> str:
-        """What the customer quotes."""
+        """The order number that the customer sees."""
         return f"W-{self.pk:05d}"
 
     @property
     def workflow_id(self) -> str:
-        """The id of the workflow that fulfils it: one order can't be fulfilled by two."""
+        """The id of the order's run. A fixed id prevents the order from being fulfilled twice."""
         return f"order-{self.pk}"
 
     @property
     def masked_email(self) -> str:
-        """Enough for the customer to know it again."""
+        """The email address, partly hidden for display on public pages."""
         name, _, domain = self.email.partition("@")
         return f"{name[:1]}…@{domain}"
 
     @property
     def tone(self) -> str:
-        """The colour of its state on a page."""
+        """The style of the order's status badge."""
         return {self.State.SHIPPED: "done", self.State.DECLINED: "failed"}.get(
             self.State(self.state), "running"
         )
 
 
 class OrderLine(models.Model):
-    """So many of one print, at the price of the day."""
+    """A quantity of one product, with its price at the time of the order."""
 
     order = models.ForeignKey(Order, models.CASCADE, related_name="lines")
     product = models.ForeignKey(Product, models.PROTECT, related_name="order_lines")

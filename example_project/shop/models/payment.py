@@ -1,4 +1,4 @@
-"""The payment provider's side of the story."""
+"""The table of the fake payment provider. See `shop.gateway`."""
 
 from __future__ import annotations
 
@@ -6,17 +6,15 @@ from django.db import models
 
 
 class Payment(models.Model):
-    """One charge in the ledger of the payment provider, which the shop can reach but not roll back.
+    """A charge, or a refund if the amount is negative.
 
-    It knows the shop's order by number only, as another company would.
+    It has no foreign key to the order, because it represents data in an external system.
     """
 
     idempotency_key = models.CharField(max_length=255, unique=True)
     order_number = models.CharField(max_length=20, db_index=True)
     amount = models.DecimalField(max_digits=10, decimal_places=2)
-    requests = models.PositiveIntegerField(
-        default=1, help_text="How often the shop asked for this one charge."
-    )
+    requests = models.PositiveIntegerField(default=1, help_text="The number of requests with this key.")
     created_at = models.DateTimeField(auto_now_add=True)
 
     def __str__(self) -> str:
@@ -24,5 +22,5 @@ class Payment(models.Model):
 
     @property
     def reference(self) -> str:
-        """What the provider prints on the card statement."""
+        """The provider's identifier for this payment."""
         return f"PAY-{self.pk:06d}"

@@ -1,4 +1,4 @@
-"""What is for sale: a print of an airport."""
+"""The products, which are prints of airports."""
 
 from __future__ import annotations
 
@@ -8,26 +8,24 @@ from django.urls import reverse
 
 
 class ProductQuerySet(models.QuerySet["Product"]):
-    """Finding prints."""
-
-    def matching(self, words: str) -> ProductQuerySet:
-        """Prints whose codes, name or place hold every one of `words`."""
-        found = self
-        for word in words.split():
-            found = found.filter(
+    def matching(self, query: str) -> ProductQuerySet:
+        """Return the products whose code, name or city matches every word of the query."""
+        products = self
+        for word in query.split():
+            products = products.filter(
                 Q(name__icontains=word) | Q(city__icontains=word) | Q(iata__iexact=word) | Q(sku__iexact=word)
             )
-        return found
+        return products
 
-    def in_shop_order(self) -> ProductQuerySet:
-        """The shop window first, then airports with a code that travellers know, then the rest."""
+    def featured_first(self) -> ProductQuerySet:
+        """Put the featured products first, followed by other airports with an IATA code."""
         return self.order_by(models.F("window").asc(nulls_last=True), "-has_iata", "name", "pk")
 
 
 class Product(models.Model):
-    """One print for sale: the airport it shows, as the public file describes it, and the shop's price."""
+    """A print of an airport, with its data from the catalogue and its price."""
 
-    sku = models.CharField("article number", max_length=8, unique=True, help_text="The airport's ICAO code.")
+    sku = models.CharField("SKU", max_length=8, unique=True, help_text="The airport's ICAO code.")
     iata = models.CharField("IATA code", max_length=3, blank=True)
     has_iata = models.GeneratedField(
         expression=models.ExpressionWrapper(~Q(iata=""), models.BooleanField()),
@@ -41,10 +39,10 @@ class Product(models.Model):
     country = models.CharField(max_length=2)
     latitude = models.FloatField()
     longitude = models.FloatField()
-    elevation = models.IntegerField(help_text="Feet above the sea.")
+    elevation = models.IntegerField(help_text="Feet above sea level.")
     time_zone = models.CharField(max_length=40, blank=True)
     price = models.DecimalField(max_digits=8, decimal_places=2)
-    window = models.PositiveSmallIntegerField("place in the shop window", null=True, blank=True)
+    window = models.PositiveSmallIntegerField("featured position", null=True, blank=True)
     updated_at = models.DateTimeField(auto_now=True)
 
     objects = ProductQuerySet.as_manager()
@@ -68,17 +66,17 @@ class Product(models.Model):
 
     @property
     def code(self) -> str:
-        """The code that stands large on the print."""
+        """The airport code that is shown on the print."""
         return self.iata or self.sku
 
     @property
     def place(self) -> str:
-        """Town and region as one line, without repeating a name."""
+        """The city and the region, or just one of them if they have the same name."""
         return ", ".join(dict.fromkeys(part for part in (self.city, self.region) if part))
 
     @property
     def band(self) -> str:
-        """Which colours the print has: by how far north or south."""
+        """The latitude band, which determines the print's colours."""
         if abs(self.latitude) > 58:
             return "polar"
         if abs(self.latitude) < 24:
@@ -87,10 +85,10 @@ class Product(models.Model):
 
     @property
     def map_x(self) -> int:
-        """Where the airport lies on a map 240 wide, from the left."""
+        """The airport's distance from the left of a world map that is 240 units wide."""
         return round((self.longitude + 180) / 360 * 240)
 
     @property
     def map_y(self) -> int:
-        """Where the airport lies on a map 160 high, from the top."""
+        """The airport's distance from the top of a world map that is 160 units high."""
         return round((90 - self.latitude) / 180 * 160)

@@ -1,4 +1,4 @@
-"""What left the house."""
+"""The shipments of orders."""
 
 from __future__ import annotations
 
@@ -8,7 +8,10 @@ from shop.models.order import Order
 
 
 class Shipment(models.Model):
-    """One parcel handed to the carrier. Not unique per order on purpose: a doubled step would show here."""
+    """A parcel that has been shipped.
+
+    There is deliberately no unique constraint, so that the demo can detect an order that was shipped twice.
+    """
 
     order = models.ForeignKey(Order, models.CASCADE, related_name="shipments")
     payment_reference = models.CharField(max_length=20)

@@ -1,4 +1,4 @@
-"""Prints on the shelf, and the book of what came and went."""
+"""Stock levels and their history."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from shop.models.product import Product
 
 
 class Stock(models.Model):
-    """How many of one print lie on the shelf. A print without such a row is printed to order."""
+    """The available quantity of a product. A product without a row here is printed to order."""
 
     product = models.OneToOneField(Product, models.CASCADE, primary_key=True, related_name="stock")
     on_hand = models.IntegerField(default=0)
@@ -25,24 +25,24 @@ class Stock(models.Model):
 
 
 class StockMovement(models.Model):
-    """One line of the warehouse's book.
+    """A change in a product's stock.
 
-    Nothing makes a line unique on purpose: a step that took effect twice would show here as two lines.
+    There is deliberately no unique constraint, so that the demo can detect a step that took effect twice.
     """
 
     class Reason(models.TextChoices):
         DELIVERY = "delivery", "Delivery"
         RESERVATION = "reservation", "Reserved for an order"
-        RELEASE = "release", "Released again"
+        RELEASE = "release", "Released"
 
     product = models.ForeignKey(Product, models.CASCADE, related_name="movements")
-    # The book outlives a deleted order, so that its reservation can still be released.
+    # Movements are kept when an order is deleted, so that its reservation can still be released.
     order = models.ForeignKey(
         Order, models.DO_NOTHING, db_constraint=False, null=True, blank=True, related_name="movements"
     )
-    quantity = models.IntegerField(help_text="Negative: taken from the shelf.")
+    quantity = models.IntegerField(help_text="Negative if stock was removed.")
     from_shelf = models.BooleanField(
-        default=True, help_text="False: printed to order, the shelf is not touched."
+        "from stock", default=True, help_text="False if the product is printed to order."
     )
     reason = models.CharField(max_length=12, choices=Reason)
     created_at = models.DateTimeField(auto_now_add=True)

@@ -1,1 +1,1 @@
-"""The shop's own tests: `manage.py test shop`."""
+"""Run these tests with `manage.py test shop`."""

@@ -11,15 +11,15 @@ from django.test import TestCase
 
 from django_durable import Snooze, Status
 from django_durable.testing import crash_at, drain
-from shop import counter, warehouse
+from shop import orders, warehouse
 from shop.models import Order, Payment, Product, Stock
-from shop.tests.shelves import window
+from shop.tests.utils import create_products
 from shop.workflows import add_a_tenth
 
 
 class PriceTests(TestCase):
     def test_the_selected_prices_rise_once_although_the_worker_crashes(self) -> None:
-        first, second = window()[:2]
+        first, second = create_products()[:2]
         Product.objects.update(price=Decimal("19.99"))
         self.client.force_login(User.objects.create_superuser("admin"))
         form = {"action": "shop.raise_prices", "_selected_action": [first.pk, second.pk]}
@@ -36,9 +36,9 @@ class OrderTests(TestCase):
     databases = {"default", "outside"}
 
     def test_deleting_a_paid_order_cancels_its_run_which_is_then_undone(self) -> None:
-        product = window()[0]
+        product = create_products()[0]
         on_hand = Stock.objects.get(product=product).on_hand
-        order = counter.place_order("ada@example.com", Order.Card.WORKS, [(product, 2)])
+        order = orders.place_order("ada@example.com", Order.Card.WORKS, [(product, 2)])
         with patch.object(warehouse, "ship", side_effect=Snooze(3600)):
             drain()
         self.client.force_login(User.objects.create_superuser("admin"))
@@ -48,6 +48,6 @@ class OrderTests(TestCase):
 
         self.client.post(f"/admin/shop/order/{order.pk}/delete/", {"post": "yes"})
         drain()
-        assert [run.status for run in order.runs] == [Status.SUCCESS, Status.SUCCESS, Status.CANCELLED]
+        assert [run.status for run in order.runs] == [Status.SUCCEEDED, Status.SUCCEEDED, Status.CANCELLED]
         assert Payment.objects.using("outside").aggregate(total=Sum("amount")) == {"total": 0}
         assert Stock.objects.get(product=product).on_hand == on_hand

@@ -1,4 +1,4 @@
-"""The demo's verdict: it must see what is wrong, or its "ok" says nothing."""
+"""Tests that the demo's checks detect lost and duplicated work."""
 
 from __future__ import annotations
 
@@ -6,6 +6,8 @@ import tempfile
 from collections.abc import Callable
 from datetime import timedelta
 from pathlib import Path
+from unittest.mock import Mock
+from uuid import uuid4
 
 from django.core.management import call_command
 from django.db import transaction
@@ -14,61 +16,75 @@ from django.test import TransactionTestCase, override_settings
 
 from django_durable.models import StepOutput, WorkflowStatus
 from example_project.mail import to_files
-from shop import counter
-from shop.demo import customers, verdict
-from shop.demo.evidence import Evidence
+from shop import orders
+from shop.demo import checks, customers
+from shop.demo.kill import Kill
+from shop.demo.results import Results
 from shop.demo.work import Work
 from shop.models import BodyRun, ImportedRow, Order, Payment, Shipment, Stock, StockMovement
-from shop.tests.shelves import window
+from shop.tests.utils import create_products
 
 DAY = timedelta(days=1)
 
 
 @override_settings(SHOP_GATEWAY_SECONDS=0)
-class VerdictTests(TransactionTestCase):
-    """One run of a few orders and a small import; each tampering with its traces is rolled back again."""
+class CheckTests(TransactionTestCase):
+    """Process a few orders and a small import, and then corrupt the results in various ways."""
 
     databases = {"default", "outside"}
 
     def setUp(self) -> None:
-        self.letters = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.enterContext(override_settings(SHOP_LETTERS=self.letters, **to_files(self.letters)))
-        prints = window(least_on_hand=50)
-        orders = [counter.place_order("ada@example.com", card, [(prints[0], 2)]) for card in Order.Card]
-        self.work = Work([*orders, *customers.place(3, prints)], counter.start_import(rows=1200))
-        self.first = orders[0]
+        self.mail_folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(override_settings(SHOP_LETTERS=self.mail_folder, **to_files(self.mail_folder)))
+        prints = create_products(minimum=50)
+        placed = [orders.place_order("ada@example.com", card, [(prints[0], 2)]) for card in Order.Card]
+        self.work = Work([*placed, *customers.place_orders(3, prints)], orders.start_import(rows=1200))
+        self.first = placed[0]
         call_command("run_queues", "--burst", "--slots", "4", verbosity=0)
 
-    def wrong(self) -> set[str]:
-        """The questions that find something, but for the kill, which did not happen here."""
-        found = verdict.findings(Evidence(self.work), None)
-        return {finding.title for finding in found if finding.problems} - {"takeover"}
+    def failed_checks(self) -> set[str]:
+        """Return the titles of the checks that fail."""
+        found = checks.check_work(Results(self.work))
+        return {finding.title for finding in found if finding.problems}
 
-    def test_a_plain_run_is_right_and_every_tampering_with_it_is_seen(self) -> None:
-        assert self.wrong() == set()
-        lost_or_doubled: list[tuple[str, Callable[[], object], set[str]]] = [
+    def test_correct_results_pass_and_each_corruption_is_detected(self) -> None:
+        assert self.failed_checks() == set()
+        cases: list[tuple[str, Callable[[], object], set[str]]] = [
             ("parcel lost", self.shipments().delete, {"parcels"}),
-            ("parcel doubled", lambda: copy(self.shipments()), {"parcels"}),
+            ("parcel duplicated", lambda: copy(self.shipments()), {"parcels"}),
             ("row lost", ImportedRow.objects.filter(line=700).delete, {"rows"}),
-            ("row doubled", lambda: copy(ImportedRow.objects.filter(line=3)), {"rows"}),
-            ("reservation lost", self.movements().delete, {"shelf"}),
-            ("reservation doubled", lambda: copy(self.movements()), {"shelf"}),
-            ("shelf miscounted", lambda: self.stock().update(on_hand=F("on_hand") - 1), {"shelf"}),
+            ("row duplicated", lambda: copy(ImportedRow.objects.filter(line=3)), {"rows"}),
+            ("reservation lost", self.movements().delete, {"stock"}),
+            ("reservation duplicated", lambda: copy(self.movements()), {"stock"}),
+            ("stock miscounted", lambda: self.stock().update(on_hand=F("on_hand") - 1), {"stock"}),
             ("charge lost", self.payments().delete, {"charges"}),
-            ("charge doubled", lambda: copy(self.payments(), idempotency_key="another"), {"charges"}),
+            ("charge duplicated", lambda: copy(self.payments(), idempotency_key="another"), {"charges"}),
             ("order undone", lambda: self.orders().update(state=Order.State.PLACED), {"orders"}),
+            ("probe missed a step", BodyRun.objects.filter(step="refund").delete, {"bodies"}),
             ("record lost", self.records().delete, {"steps"}),
             ("ran again after its record", lambda: self.run_again(DAY), {"steps", "bodies"}),
-            ("began twice, nobody died", lambda: self.run_again(-DAY), {"bodies"}),
-            ("began twice, its worker died", lambda: self.run_again(-DAY, claims=2), set()),
+            ("ran twice without a crash", lambda: self.run_again(-DAY), {"bodies"}),
+            ("ran twice after a crash", lambda: self.run_again(-DAY, claims=2), set()),
         ]
-        for what, tamper, seen in lost_or_doubled:
-            with self.subTest(what), transaction.atomic():
+        for name, tamper, expected in cases:
+            with self.subTest(name), transaction.atomic():
                 tamper()
-                assert self.wrong() == seen
+                assert self.failed_checks() == expected
                 transaction.set_rollback(True)
-        next(self.letters.iterdir()).unlink()
-        assert self.wrong() == {"e-mails"}
+        next(self.mail_folder.iterdir()).unlink()
+        assert self.failed_checks() == {"emails"}
+
+    def test_each_run_of_a_killed_worker_must_be_finished_by_it_or_taken_over(self) -> None:
+        runs = WorkflowStatus.objects.filter(pk=self.first.workflow_id)
+        run, results = runs.get(), Results(self.work)
+        assert run.started_at is not None
+        assert run.last_executor is not None
+        kill = Kill(Mock(), run.started_at + DAY, {run.pk: run.last_executor})
+        assert not checks.check_takeover(results, kill).problems
+        runs.update(last_executor=uuid4())
+        assert checks.check_takeover(results, kill).problems
+        runs.update(started_at=kill.at + DAY)
+        assert not checks.check_takeover(results, kill).problems
 
     def orders(self) -> QuerySet[Order]:
         return Order.objects.filter(pk=self.first.pk)
@@ -88,15 +104,15 @@ class VerdictTests(TransactionTestCase):
     def records(self) -> QuerySet[StepOutput]:
         return StepOutput.objects.filter(workflow_id=self.first.workflow_id, name="ship")
 
-    def run_again(self, later: timedelta, claims: int = 1) -> None:
-        """Let the body of `ship` have begun once more, so much later."""
+    def run_again(self, offset: timedelta, claims: int = 1) -> None:
+        """Log a second execution of `ship`, at an offset from the first."""
         run = BodyRun.objects.get(workflow_id=self.first.workflow_id, step="ship")
-        copy(BodyRun.objects.filter(pk=run.pk), began_at=run.began_at + later)
+        copy(BodyRun.objects.filter(pk=run.pk), began_at=run.began_at + offset)
         WorkflowStatus.objects.filter(pk=self.first.workflow_id).update(claims=claims)
 
 
 def copy(rows: QuerySet[Model], **changes: object) -> None:
-    """Enter the one row of `rows` a second time."""
+    """Insert a copy of the only row in `rows`."""
     row = rows.get()
     row.pk = None
     row._state.adding = True

@@ -1,4 +1,4 @@
-"""The shop's pages, as a customer's browser asks for them."""
+"""Tests for the shop's views."""
 
 from __future__ import annotations
 
@@ -9,11 +9,12 @@ from django.core import mail
 from django.http import HttpResponseBase
 from django.test import TestCase
 
+from django_durable import Status
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
-from shop import counter
+from shop import orders
 from shop.models import CatalogueImport, Order, Product
-from shop.tests.shelves import order_of, window
+from shop.tests.utils import create_order, create_products
 
 
 class ShopTests(TestCase):
@@ -21,13 +22,13 @@ class ShopTests(TestCase):
 
     @classmethod
     def setUpTestData(cls) -> None:
-        cls.heathrow = window()[0]
+        cls.heathrow = create_products()[0]
 
     def buy(self, **changes: object) -> HttpResponseBase:
         form = {"quantity": 2, "email": "ada@example.com", "card": "works", **changes}
         return self.client.post(self.heathrow.get_absolute_url(), form)
 
-    def test_the_window_shows_the_prints_in_its_order(self) -> None:
+    def test_featured_products_are_listed_in_order(self) -> None:
         page = self.client.get("/")
         self.assertContains(page, "London Heathrow Airport")
         assert [product.code for product in page.context["page"]][:3] == ["LHR", "JFK", "HND"]
@@ -40,73 +41,73 @@ class ShopTests(TestCase):
     def test_a_search_for_a_null_character_is_an_empty_search(self) -> None:
         assert self.client.get("/", {"q": "\x00"}).status_code == 200
 
-    def test_an_order_puts_its_workflow_in_line(self) -> None:
-        answer = self.buy()
+    def test_an_order_enqueues_its_workflow(self) -> None:
+        response = self.buy()
         order = Order.objects.get()
-        self.assertRedirects(answer, order.get_absolute_url())
+        self.assertRedirects(response, order.get_absolute_url())
         assert order.total == 2 * self.heathrow.price
         workflow = WorkflowStatus.objects.get(pk=order.workflow_id)
-        assert (workflow.name, workflow.queue, workflow.status) == ("shop.fulfil", "orders", "ENQUEUED")
+        assert (workflow.name, workflow.queue, workflow.status) == ("shop.fulfil", "orders", Status.QUEUED)
 
-    def test_a_bad_form_orders_nothing(self) -> None:
+    def test_an_invalid_form_creates_no_order(self) -> None:
         for change in ({"quantity": 0}, {"quantity": 21}, {"email": "ada"}, {"card": "gold"}):
             with self.subTest(change):
                 assert self.buy(**change).status_code == 200
         assert not Order.objects.exists()
         assert not WorkflowStatus.objects.exists()
 
-    def test_an_order_tells_how_far_it_is(self) -> None:
-        order = counter.place_order("ada@example.com", "works", [(self.heathrow, 1)])
+    def test_an_order_shows_its_progress(self) -> None:
+        order = orders.place_order("ada@example.com", "works", [(self.heathrow, 1)])
         page = self.client.get(order.get_absolute_url())
-        self.assertContains(page, "Take the prints off the shelf")
+        self.assertContains(page, "Reserve the prints")
         self.assertContains(page, "Queued")
-        told = self.client.get(f"{order.get_absolute_url()}progress.json").json()
-        assert not told["ended"]
-        assert {stage["state"] for stage in told["stages"]} == {"ahead"}
+        data = self.client.get(f"{order.get_absolute_url()}progress.json").json()
+        assert not data["ended"]
+        assert {stage["state"] for stage in data["stages"]} == {"pending"}
 
     def test_an_order_whose_workflow_was_pruned_still_has_a_page(self) -> None:
         self.assertContains(
-            self.client.get(order_of(self.heathrow).get_absolute_url()), "may have been pruned"
+            self.client.get(create_order(self.heathrow).get_absolute_url()), "may have been pruned"
         )
 
-    def test_a_letter_is_sent_again_by_a_task_and_once_however_often_it_is_asked_for(self) -> None:
-        order = order_of(self.heathrow)
+    def test_repeated_requests_resend_the_confirmation_once(self) -> None:
+        order = create_order(self.heathrow)
         order.state = Order.State.SHIPPED
         order.save()
-        url = f"{order.get_absolute_url()}letter/"
+        url = f"{order.get_absolute_url()}resend/"
         self.assertContains(self.client.get(order.get_absolute_url()), f'action="{url}"')
         for _ in range(2):
             self.assertRedirects(self.client.post(url), order.get_absolute_url())
         drain()
-        [letter] = mail.outbox
-        assert letter.to == ["ada@example.com"]
+        [email] = mail.outbox
+        assert email.to == ["ada@example.com"]
 
-    def test_what_a_customer_wrote_is_shown_as_text(self) -> None:
+    def test_the_search_query_is_escaped(self) -> None:
         page = self.client.get("/", {"q": "<script>alert(1)</script>"})
         self.assertNotContains(page, "<script>alert")
 
     def test_staff_find_the_workflow_of_an_order_in_the_admin(self) -> None:
         self.client.force_login(User.objects.create_superuser("admin"))
-        order = counter.place_order("ada@example.com", "works", [(self.heathrow, 1)])
+        order = orders.place_order("ada@example.com", "works", [(self.heathrow, 1)])
         link = f"/admin/durable/workflowstatus/{order.workflow_id}/change/"
         self.assertContains(self.client.get(order.get_absolute_url()), f'href="{link}"')
         self.assertContains(self.client.get(link), "shop.fulfil")
 
-    def test_an_import_puts_its_workflow_in_line(self) -> None:
-        answer = self.client.post("/imports/")
+    def test_an_import_enqueues_its_workflow(self) -> None:
+        response = self.client.post("/imports/")
         catalogue_import = CatalogueImport.objects.get()
-        self.assertRedirects(answer, catalogue_import.get_absolute_url())
+        self.assertRedirects(response, catalogue_import.get_absolute_url())
         assert WorkflowStatus.objects.get().pk == catalogue_import.workflow_id
         url = f"/runs/{catalogue_import.workflow_id}/"
         self.assertContains(self.client.get(catalogue_import.get_absolute_url()), f'data-run="{url}"')
         assert self.client.get(url).json()["label"] == "Queued"
 
-    def test_nobody_sees_a_run_of_the_shop_that_is_no_import(self) -> None:
-        order = counter.place_order("ada@example.com", "works", [(self.heathrow, 1)])
+    def test_only_import_runs_are_public(self) -> None:
+        order = orders.place_order("ada@example.com", "works", [(self.heathrow, 1)])
         assert self.client.get(f"/runs/{order.workflow_id}/").status_code == 404
 
-    def test_pages_forbid_inline_scripts_and_hold_none(self) -> None:
-        order = counter.place_order("ada@example.com", "works", [(self.heathrow, 1)])
+    def test_pages_forbid_inline_scripts_and_contain_none(self) -> None:
+        order = orders.place_order("ada@example.com", "works", [(self.heathrow, 1)])
         for path in (
             "/",
             self.heathrow.get_absolute_url(),

@@ -1,4 +1,4 @@
-"""A customer asks the support, and a person approves the refund."""
+"""Tests for the support agent and the approval of refunds."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from django.test import TestCase
 from django_durable import get_event, send
 from django_durable.testing import drain
 from shop.models import Order, Payment
-from shop.tests.shelves import order_of, window
+from shop.tests.utils import create_order, create_products
 
 
 @skipUnless(find_spec("pydantic_ai"), "needs the extra pydantic-ai")
@@ -22,30 +22,30 @@ class SupportTests(TestCase):
 
     @classmethod
     def setUpTestData(cls) -> None:
-        cls.order = order_of(window()[0])
+        cls.order = create_order(create_products()[0])
 
     def ask(self, question: str) -> str:
-        """The address of the page with the answer."""
-        answer = self.client.post(f"{self.order.get_absolute_url()}question/", {"question": question})
-        assert answer.status_code == 302
+        """Submit a question, and return the URL of the page with the answer."""
+        response = self.client.post(f"{self.order.get_absolute_url()}question/", {"question": question})
+        assert response.status_code == 302
         drain()
-        return str(answer["Location"])
+        return str(response["Location"])
 
-    def values(self, address: str) -> list[dict[str, str]]:
-        text = self.client.get(f"{address}events/").getvalue().decode()
+    def values(self, url: str) -> list[dict[str, str]]:
+        text = self.client.get(f"{url}events/").getvalue().decode()
         return [json.loads(line[6:]) for line in text.split("\n") if line.startswith("data: ")]
 
-    def test_a_question_is_answered_while_the_page_looks_on(self) -> None:
-        address = self.ask("Where is my print?")
-        self.assertContains(self.client.get(address), f'data-events="{address}events/"')
-        values = self.values(address)
+    def test_the_answer_is_streamed_to_the_page(self) -> None:
+        url = self.ask("Where is my print?")
+        self.assertContains(self.client.get(url), f'data-events="{url}events/"')
+        values = self.values(url)
         assert values[0] == {"question": "Where is my print?"}
-        told = "".join(value.get("text", "") for value in values)
-        assert told.strip().endswith(f"Order {self.order.number} over €{self.order.total} is placed.")
+        answer = "".join(value.get("text", "") for value in values)
+        assert answer.strip().endswith(f"Order {self.order.number} for €{self.order.total} is placed.")
 
     def test_a_refund_waits_for_a_person_in_the_admin(self) -> None:
-        address = self.ask("My print arrived torn")
-        run_id = address.rstrip("/").rpartition("/")[2]
+        url = self.ask("My print arrived torn")
+        run_id = url.rstrip("/").rpartition("/")[2]
         assert [call["tool"] for call in get_event(run_id, "approval")] == ["refund"]
         assert not Payment.objects.using("outside").exists()
 
@@ -54,15 +54,15 @@ class SupportTests(TestCase):
         self.client.post(send, {"topic": "approval refund", "message": "true"})
         drain()
         assert Payment.objects.using("outside").get().amount == -self.order.total
-        assert "You get" in "".join(value.get("text", "") for value in self.values(address))
+        assert "have refunded" in "".join(value.get("text", "") for value in self.values(url))
 
     def test_the_customer_is_told_if_the_refund_is_refused(self) -> None:
-        address = self.ask("My print arrived torn")
-        send(address.rstrip("/").rpartition("/")[2], False, "approval refund")
+        url = self.ask("My print arrived torn")
+        send(url.rstrip("/").rpartition("/")[2], False, "approval refund")
         drain()
-        values = self.values(address)
+        values = self.values(url)
         assert [value.get("outcome") for value in values if "result" in value] == [None, "denied"]
-        assert "no money back" in "".join(value.get("text", "") for value in values)
+        assert "can't refund" in "".join(value.get("text", "") for value in values)
         assert not Payment.objects.using("outside").exists()
 
     def test_other_runs_of_the_shop_have_no_such_page(self) -> None:

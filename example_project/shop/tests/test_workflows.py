@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 from decimal import Decimal
+from unittest import mock
 
 from django.core import mail
 from django.db.models import Sum
 from django.test import TestCase, override_settings
 
+from django_durable import Snooze, Status, retrieve
 from django_durable.exceptions import Fail
+from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, fail_step
-from shop import catalogue, progress, shelving
+from shop import catalogue, imports, progress
 from shop.models import CatalogueImport, ImportedRow, Order, Payment, Product, Stock
-from shop.tests.shelves import order_of, window
-from shop.workflows import confirm, fulfil, import_catalogue, ship
+from shop.tests.utils import create_order, create_products
+from shop.workflows import confirm, fulfil, import_catalogue, send_confirmation, ship
 
 
 @override_settings(SHOP_GATEWAY_SECONDS=0)
@@ -23,10 +26,10 @@ class FulfilTests(TestCase):
 
     @classmethod
     def setUpTestData(cls) -> None:
-        cls.heathrow = window(least_on_hand=10)[0]
+        cls.heathrow = create_products(minimum=10)[0]
 
     def fulfil(self, quantity: int = 1, card: str = Order.Card.WORKS) -> Order:
-        order = order_of(self.heathrow, quantity, card)
+        order = create_order(self.heathrow, quantity, card)
         fulfil.using(id=order.workflow_id).enqueue(order.pk)
         drain()
         order.refresh_from_db()
@@ -45,14 +48,14 @@ class FulfilTests(TestCase):
         assert parcel.tracking_number in mail.outbox[0].body
         assert mail.outbox[0].subject == f"Your order {order.number} is on its way"
 
-    def test_a_declined_card_puts_the_prints_back(self) -> None:
+    def test_a_declined_card_releases_the_stock(self) -> None:
         order = self.fulfil(quantity=3, card=Order.Card.DECLINED)
         assert (order.state, order.note) == (Order.State.DECLINED, "the bank declined the card")
         assert self.on_hand() == 10
         assert order.movements.aggregate(sum=Sum("quantity"))["sum"] == 0
         assert not order.shipments.exists()
         assert "You have not been charged" in mail.outbox[0].body
-        shown = progress.of_order(order)
+        shown = progress.get_order_progress(order)
         assert (shown.state, shown.ended) == ("Declined", True)
         assert [stage.state for stage in shown.stages] == ["done", "failed", "done", "done", "done"]
 
@@ -63,24 +66,41 @@ class FulfilTests(TestCase):
         payments = Payment.objects.using("outside").order_by("pk")
         assert [payment.amount for payment in payments] == [order.total, -order.total]
 
-    def test_a_shipped_order_is_not_undone(self) -> None:
+    def test_a_failed_email_undoes_nothing_and_can_be_retried(self) -> None:
         with fail_step(confirm, Fail):
             order = self.fulfil(quantity=3)
+        run = retrieve(order.workflow_id)
+        assert (run.status, run.follow_ups(), len(mail.outbox)) == (Status.SUCCEEDED, [], 0)
+
+        retrieve(WorkflowStatus.objects.get(name=send_confirmation.name).pk).retry()
+        drain()
+        assert len(mail.outbox) == 1
+        assert [stage.state for stage in progress.get_order_progress(order).stages] == ["done"] * 4
+
+    def test_cancelling_just_after_shipping_keeps_the_payment(self) -> None:
+        with mock.patch("shop.workflows.send_confirmation") as confirmation:
+            confirmation.enqueue.side_effect = Snooze(3600)
+            order = self.fulfil(quantity=3)
+        run = retrieve(order.workflow_id)
+        run.cancel()
+        drain()
+        order.refresh_from_db()
+        assert [follow_up.status for follow_up in run.follow_ups()] == [Status.SUCCEEDED] * 2
         assert (order.state, self.on_hand()) == (Order.State.SHIPPED, 7)
         assert Payment.objects.using("outside").get().amount == order.total
 
-    def test_an_order_for_more_than_there_is_takes_nothing(self) -> None:
+    def test_an_order_that_exceeds_the_stock_reserves_nothing(self) -> None:
         order = self.fulfil(quantity=11)
         assert order.note == "only 10 of LHR left, 11 ordered"
         assert not order.movements.exists()
         assert not Payment.objects.using("outside").exists()
 
-    def test_a_lost_answer_of_the_provider_charges_once(self) -> None:
+    def test_a_retry_after_a_timeout_charges_once(self) -> None:
         order = self.fulfil(card=Order.Card.FLAKY)
         assert order.state == Order.State.SHIPPED
         assert Payment.objects.using("outside").get().requests == 2
 
-    def test_a_print_without_a_shelf_is_printed_to_order(self) -> None:
+    def test_a_product_without_stock_is_printed_to_order(self) -> None:
         Stock.objects.all().delete()
         assert self.fulfil().state == Order.State.SHIPPED
 
@@ -101,15 +121,17 @@ class ImportTests(TestCase):
         lines = ImportedRow.objects.order_by("line").values_list("line", "sku")
         assert list(lines) == [(line, row.sku) for line, row in enumerate(catalogue.rows()[:1203])]
 
-    def test_an_import_again_keeps_the_shops_prices(self) -> None:
+    def test_a_repeated_import_keeps_the_shops_prices(self) -> None:
         rows = catalogue.rows()[:3]
-        shelving.shelve(rows)
+        imports.save_products(rows)
         Product.objects.filter(sku=rows[0].sku).update(price=99, name="old")
-        shelving.shelve(rows)
+        imports.save_products(rows)
         product = Product.objects.get(sku=rows[0].sku)
         assert (product.price, product.name) == (Decimal(99), rows[0].name)
 
     def test_another_release_of_the_file_is_refused(self) -> None:
         catalogue_import = CatalogueImport.objects.create(version="19991231", rows_total=10)
-        with self.assertRaisesMessage(shelving.CatalogueChanged, "19991231"):
-            import_catalogue.call(catalogue_import.pk)
+        run = import_catalogue.enqueue(catalogue_import.pk)
+        drain()
+        with self.assertRaisesMessage(imports.CatalogueChanged, "19991231"):
+            run.result()

@@ -1,15 +1,15 @@
-// Asks how far the work has come and says so on the page. Without it, the page reloads itself every two seconds.
+// Polls for an order's progress and updates the page. Without JavaScript, the page reloads every two seconds.
 "use strict";
 
-const place = document.querySelector("[data-progress]");
+const list = document.querySelector("[data-progress]");
 const badge = document.querySelector("[data-badge]");
-const REST = 600;
+const POLL_INTERVAL = 600;
 
 function showStages(stages) {
   const names = stages.map((stage) => stage.name).join();
-  const shown = [...place.querySelectorAll("[data-stage]")];
+  const shown = [...list.querySelectorAll("[data-stage]")];
   if (shown.map((item) => item.dataset.stage).join() !== names) {
-    location.reload(); // the work took another way
+    location.reload(); // the list of stages has changed
     return;
   }
   stages.forEach((stage, index) => {
@@ -18,26 +18,26 @@ function showStages(stages) {
   });
 }
 
-async function look() {
-  let rest = REST;
+async function poll() {
+  let delay = POLL_INTERVAL;
   try {
-    const answer = await fetch(place.dataset.progress, { headers: { Accept: "application/json" } });
-    if (!answer.ok) throw new Error(answer.status);
-    const now = await answer.json();
-    if (now.ended) {
+    const response = await fetch(list.dataset.progress, { headers: { Accept: "application/json" } });
+    if (!response.ok) throw new Error(response.status);
+    const progress = await response.json();
+    if (progress.ended) {
       location.reload();
       return;
     }
-    badge.textContent = now.state;
-    badge.dataset.tone = now.tone;
-    showStages(now.stages);
+    badge.textContent = progress.state;
+    badge.dataset.tone = progress.tone;
+    showStages(progress.stages);
     const hint = document.querySelector(".hint");
-    if (hint) hint.hidden = now.state !== "Queued";
+    if (hint) hint.hidden = progress.state !== "Queued";
   } catch {
-    rest = 5 * REST; // the server may be restarting
+    delay = 5 * POLL_INTERVAL; // the server may be restarting
   }
-  setTimeout(look, rest);
+  setTimeout(poll, delay);
 }
 
-if (place) setTimeout(look, REST);
-document.addEventListener("durable:ended", () => location.reload()); // told by run_progress.js
+if (list) setTimeout(poll, POLL_INTERVAL);
+document.addEventListener("durable:ended", () => location.reload()); // sent by run_progress.js

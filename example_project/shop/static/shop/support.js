@@ -7,7 +7,7 @@ const TOOLS = {
   look_up: ["Looking up your order", "…"],
   refund: ["Refunding your order", "waiting for the shop's approval"],
 };
-const requests = new Map(); // how many lines there were when each began
+const requests = new Map(); // the number of lines at the start of each model request
 
 function add(title, note, state) {
   const line = list.appendChild(document.createElement("li"));
@@ -28,7 +28,7 @@ events.onmessage = ({ data }) => {
     add(value.question, "you", "done");
   } else if ("request" in value) {
     const before = requests.get(value.request) ?? list.children.length;
-    while (list.children.length > before) list.lastChild.remove(); // another worker asks the model again
+    while (list.children.length > before) list.lastChild.remove(); // the request is being repeated
     requests.set(value.request, before);
     answer = null;
   } else if ("text" in value) {

@@ -1,4 +1,4 @@
-"""Where customers and shopkeepers start things: the row and its workflow are written in one transaction."""
+"""Starts the shop's workflows: for an order, a catalogue import or a support question."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from shop.workflows import fulfil, import_catalogue, support
 
 @transaction.atomic
 def place_order(email: str, card: str, basket: Sequence[tuple[Product, int]]) -> Order:
-    """Write the order and enqueue `fulfil`: both are committed, or neither is."""
+    """Create an order and enqueue its workflow. Both are committed together or not at all."""
     total = sum((product.price * quantity for product, quantity in basket), Decimal(0))
     order = Order.objects.create(email=email, card=card, total=total)
     OrderLine.objects.bulk_create(
@@ -28,7 +28,7 @@ def place_order(email: str, card: str, basket: Sequence[tuple[Product, int]]) ->
 
 @transaction.atomic
 def start_import(rows: int | None = None) -> CatalogueImport:
-    """Write the import and enqueue `import_catalogue` for the first `rows` lines of the file, or all."""
+    """Start importing the first `rows` rows of the catalogue, or all of them by default."""
     available = len(catalogue.rows())
     catalogue_import = CatalogueImport.objects.create(
         version=catalogue.release(), rows_total=min(rows or available, available)
@@ -38,6 +38,6 @@ def start_import(rows: int | None = None) -> CatalogueImport:
 
 
 def ask_support(order: Order, question: str) -> str:
-    """Enqueue the answer to a customer's question; the id of its workflow."""
+    """Enqueue a customer's question for the support agent, and return the run's id."""
     run_id = f"question-{order.pk}-{uuid4().hex[:12]}"
     return support.using(id=run_id, about=order).enqueue(order.pk, question).id

@@ -1,4 +1,4 @@
-"""Letters to customers, and one to the shop."""
+"""The shop's emails. Each has a stable Message-ID, so that mail clients can recognize a duplicate."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from django.template.loader import render_to_string
 from shop.models import Order
 
 
-def confirm(order: Order, idempotency_key: str) -> None:
-    """Tell the customer how the order ended. The key is the Message-ID: two copies count as one."""
+def send_confirmation(order: Order, idempotency_key: str) -> None:
+    """Tell the customer that the order has been shipped or declined."""
     text = render_to_string("shop/confirmation.txt", {"order": order})
     subject, _, body = text.partition("\n")
     EmailMessage(
@@ -23,10 +23,10 @@ def confirm(order: Order, idempotency_key: str) -> None:
     ).send()
 
 
-def report(until: datetime, orders: int, idempotency_key: str) -> None:
-    """Tell the shop how many orders a day brought."""
+def send_report(until: datetime, orders: int, idempotency_key: str) -> None:
+    """Send the daily number of orders to the shop's staff."""
     EmailMessage(
-        subject=f"{orders} orders in the day to {until:%d %B, %H:%M}",
+        subject=f"{orders} orders in the 24 hours before {until:%d %B, %H:%M}",
         to=[settings.DEFAULT_FROM_EMAIL],
         headers={"Message-ID": f"<report-{idempotency_key}@windsock.example>"},
     ).send()
