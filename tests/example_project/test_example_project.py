@@ -7,61 +7,16 @@ import re
 import signal
 import subprocess
 import sys
-import uuid
-from collections.abc import Iterator, Mapping
-from pathlib import Path
-from typing import NamedTuple
-from urllib.parse import urlsplit
 
-import psycopg
 import pytest
-from psycopg import sql
 
+from tests.example_project.project import MANAGE, Shop
 from tests.support.sizes import IS_THOROUGH, size
 
-MANAGE = Path(__file__).parents[2] / "example_project" / "manage.py"
+pytestmark = pytest.mark.slow
+
 PROCESS = re.compile(r"\(process (\d+)\)")
 STOPS = [(signal.SIGINT, 130), (signal.SIGTERM, 143)]
-
-
-class Shop(NamedTuple):
-    """A shop with tables and files of its own."""
-
-    url: str
-    files: Path
-
-    def environ(self, changes: Mapping[str, str]) -> dict[str, str]:
-        foreign = ("DJANGO_", "DURABLE_", "SHOP_")
-        kept = {key: value for key, value in os.environ.items() if not key.startswith(foreign)}
-        return {**kept, "DATABASE_URL": self.url, "SHOP_FILES": str(self.files), **changes}
-
-    def start(self, *command: str, **changes: str) -> subprocess.Popen[str]:
-        return subprocess.Popen(
-            [sys.executable, MANAGE, *command],
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            env=self.environ(changes),
-        )
-
-    def run(self, *command: str, **changes: str) -> tuple[int, str]:
-        process = self.start(*command, **changes)
-        output, _ = process.communicate()
-        return process.returncode, output
-
-    def count(self, table: str) -> int:
-        with psycopg.connect(self.url) as connection:
-            query = sql.SQL("SELECT FROM {}").format(sql.Identifier(table))
-            return connection.execute(query).rowcount
-
-
-@pytest.fixture
-def shop(tmp_path: Path) -> Iterator[Shop]:
-    given, name = os.environ["DATABASE_URL"], f"windsock_{uuid.uuid4().hex[:12]}"
-    with psycopg.connect(given, autocommit=True) as connection:
-        connection.execute(f"CREATE DATABASE {name}")
-        yield Shop(urlsplit(given)._replace(path=f"/{name}").geturl(), tmp_path)
-        connection.execute(f"DROP DATABASE {name} WITH (FORCE)")
 
 
 def assert_nobody_left(output: str) -> None:
@@ -97,7 +52,7 @@ def test_the_demo_loses_and_duplicates_no_work(shop: Shop) -> None:
     assert re.search(r"kill -9 worker [AB] \(process \d+\)\n +[1-9]\d* workflows were running in it", output)
     assert "ok    orders    60 of 60 done" in output
     assert "ok    rows      6,000 of 6,000 imported once" in output
-    assert "just made; for development only" in output
+    assert "created for development only" in output
     assert "runserver" in output
     assert "ok    support" in output
     assert_nobody_left(output)
@@ -108,18 +63,58 @@ def test_running_the_demo_again_keeps_the_data_from_the_first_time(shop: Shop) -
     shop.run("demo", "--quick")
     again, output = shop.run("demo", "--quick")
     assert again == 0, output
-    assert "user admin, as you left it" in output
+    assert "user admin (already exists)" in output
     assert shop.count("shop_order") == 120
     assert shop.count("shop_importedrow") == 12_000
 
 
-def test_the_demo_fails_with_a_message_if_work_is_left_unfinished(shop: Shop) -> None:
-    code, output = shop.run("demo", "--orders", "40", "--rows", "2000", "--patience", "0.2")
+def test_a_stalled_demo_gives_up_without_claiming_that_work_was_lost(shop: Shop) -> None:
+    assert shop.run("migrate")[0] == 0
+    shop.shell("from django_durable import control; control.pause_workflows('shop.import_catalogue')")
+    code, output = shop.run("demo", "--orders", "4", "--rows", "2000", "--patience", "2")
     assert code == 1
-    assert "gave up after 0.2 s" in output
-    assert re.search(r"WRONG orders +\d+ of 40 done", output)
-    assert "something was lost, doubled or left undone" in output
+    assert "2 s without progress" in output.splitlines()[-1]
+    assert not re.search("WRONG|lost|duplicated|Traceback", output)
     assert_nobody_left(output)
+
+
+ENQUEUE_EVERYTHING = """
+from django.contrib.auth.models import User
+from django.test import Client
+from django_durable import send
+from shop import workflows
+from shop.models import CatalogueImport, Order, Product
+from shop.catalogue import release, rows
+
+product = Product.objects.create(**rows()[0]._asdict(), price=10)
+client = Client(SERVER_NAME="localhost")
+client.force_login(User.objects.create_superuser("admin"))
+for card in Order.Card.values:
+    client.post(product.get_absolute_url(), {"quantity": 1, "email": "ada@example.com", "card": card})
+client.post("/orders/1/resend/")
+client.post("/admin/shop/product/", {"action": "shop.raise_prices", "_selected_action": [product.pk]})
+workflows.import_catalogue.enqueue(CatalogueImport.objects.create(version=release(), rows_total=600).pk)
+workflows.report.enqueue()
+send(workflows.support.enqueue(1, "It is torn").id, True, "approval refund")
+"""
+
+CHECK_THAT_EVERYTHING_RAN = """
+from django_durable import Status
+from django_durable.models import WorkflowStatus
+from django_durable.registry import workflows
+
+declared = {each.name for each in workflows if each.name.startswith("shop.")}
+succeeded = set(WorkflowStatus.objects.filter(status=Status.SUCCEEDED).values_list("name", flat=True))
+missing = {*declared, "shop.tasks.send_letter_again", "django_durable.undo"} - succeeded
+assert not missing, missing
+"""
+
+
+def test_a_worker_has_no_warnings_about_the_code_of_any_workflow(shop: Shop) -> None:
+    assert shop.run("migrate")[0] == 0
+    shop.shell(ENQUEUE_EVERYTHING)
+    assert shop.finish_runs() == []
+    shop.shell(CHECK_THAT_EVERYTHING_RAN)
 
 
 @pytest.mark.parametrize(("number", "code"), size(STOPS[:1], thorough=STOPS))

@@ -23,9 +23,9 @@ COMMITS = {
 PREVIOUS = "0.7.0"
 
 
-def extract(folder: Path, release: str = PREVIOUS) -> Path:
-    """Write the package into a folder. Skip the test if the history does not have it."""
-    command = ["git", "-C", str(ROOT), "archive", "--format=zip", COMMITS[release], PACKAGE]
+def extract(folder: Path, release: str = PREVIOUS, *other_paths: str) -> Path:
+    """Write the package and any other paths into a folder. Skip the test if the history lacks them."""
+    command = ["git", "-C", str(ROOT), "archive", "--format=zip", COMMITS[release], PACKAGE, *other_paths]
     try:
         archive = subprocess.run(command, capture_output=True, check=True).stdout
     except (FileNotFoundError, subprocess.CalledProcessError):
