@@ -91,7 +91,7 @@ client = Client(SERVER_NAME="localhost")
 client.force_login(User.objects.create_superuser("admin"))
 for card in Order.Card.values:
     client.post(product.get_absolute_url(), {"quantity": 1, "email": "ada@example.com", "card": card})
-client.post("/orders/1/resend/")
+client.post("/orders/1/letter/")
 client.post("/admin/shop/product/", {"action": "shop.raise_prices", "_selected_action": [product.pk]})
 workflows.import_catalogue.enqueue(CatalogueImport.objects.create(version=release(), rows_total=600).pk)
 workflows.report.enqueue()
