@@ -32,6 +32,10 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.models.deletion import Collector
 from django.db.utils import DatabaseErrorWrapper
 from django.dispatch import Signal
+from django.forms.renderers import get_default_renderer
+from django.template import engines
+from django.template.backends.django import DjangoTemplates
+from django.template.utils import get_app_template_dirs
 from django.utils.autoreload import StatReloader
 
 R = TypeVar("R")
@@ -544,6 +548,21 @@ def watch_code(directories: Iterable[str]) -> Callable[[], dict[Path, float]]:
     for directory in directories:
         reloader.watch_dir(directory, "**/*.py")
     return lambda: dict(reloader.snapshot_files())
+
+
+def clear_template_caches() -> None:
+    """Make Django read its templates from their files again.
+
+    Unlike Django's `reset_loaders()`, this creates no engine, which would import the project's tag libraries.
+    """
+    get_app_template_dirs.cache_clear()  # type: ignore[attr-defined]
+    backends = list(engines._engines.values())  # type: ignore[attr-defined]
+    if get_default_renderer.cache_info().currsize:  # type: ignore[attr-defined]
+        backends.append(vars(get_default_renderer()).get("engine"))
+    for backend in backends:
+        if isinstance(backend, DjangoTemplates):
+            for loader in vars(backend.engine).get("template_loaders", ()):
+                loader.reset()
 
 
 def iter_cascade(row: models.Model, using: str) -> Iterator[tuple[type[models.Model], Any]]:

@@ -21,6 +21,7 @@ from django.db import ProgrammingError, connection, connections, transaction
 from django.db.models import Window
 from django.db.models.functions import RowNumber
 from django.dispatch import Signal
+from django.template.loader import render_to_string
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import compat
@@ -537,3 +538,12 @@ def test_the_executor_of_sync_to_async_can_be_found_in_each_kind_of_async_code()
     assert async_to_sync(is_found)()
     assert asyncio.run(is_found())
     assert asyncio.run(serve_request())
+
+
+def test_clearing_the_template_caches_makes_django_read_an_edited_template(settings, tmp_path):
+    settings.TEMPLATES = [{"BACKEND": "django.template.backends.django.DjangoTemplates", "DIRS": [tmp_path]}]
+    for text in ("old", "new"):
+        (tmp_path / "mail.txt").write_text(text)
+        assert render_to_string("mail.txt") == "old"
+    compat.clear_template_caches()
+    assert render_to_string("mail.txt") == "new"

@@ -118,6 +118,8 @@ def watch_other_modules(requests: StopRequests) -> None:
 
     The supervisor then starts a new worker, which loads the new code. The supervisor watches the project's
     files itself, but doesn't know which other modules its workers have imported.
+
+    The thread also clears Django's template caches, so that an edited template needs no restart.
     """
     changes = CodeChanges()
     seen = changes.snapshot()
@@ -126,6 +128,7 @@ def watch_other_modules(requests: StopRequests) -> None:
         while not requests.wants_stop:
             last_poll = time.time()
             time.sleep(INTERVAL)
+            compat.clear_template_caches()
             for path, modified in changes.snapshot().items():
                 first_seen = seen.setdefault(path, modified)
                 # A module may have been imported and then edited since the last poll.

@@ -159,6 +159,7 @@ class Command(BaseCommand):
             supervisor.report_start(pipe)
             if options["reload"]:
                 supervisor.watch_other_modules(self.requests)
+                process_pool.reloads_templates = True
         if self._owns_process and not debugger.has_input():
             debugger.skip_breakpoints()
         gc.freeze()  # Loaded modules are never garbage, so collections need not scan them.

@@ -108,6 +108,7 @@ class Environment(NamedTuple):
     databases: dict[str, tuple[str, dict[str, int]]]  # the name and the timeouts of each alias
     log_levels: LogLevels
     recycling: Recycling
+    reloads_templates: bool
 
 
 class Target(NamedTuple):

@@ -166,6 +166,7 @@ class CallServer:
         self._notices = Inbox(logs)
         self._stacks = StackReporter()
         self._recycling = Recycling()
+        self._reloads_templates = False
         self._calls = 0
         self._is_reused = False
         self._was_signalled = False
@@ -222,6 +223,7 @@ class CallServer:
         os.chdir(environment.directory)
         sys.path[:] = environment.path
         self._recycling = environment.recycling
+        self._reloads_templates = environment.reloads_templates
         adopt_levels(environment.log_levels, self._log_levels)
         self._log_levels = environment.log_levels
         for alias, (name, timeouts) in environment.databases.items():
@@ -237,6 +239,8 @@ class CallServer:
     def _serve_call(self, payload: bytes) -> None:
         with collect_references() as references:
             call: IsolatedCall = pickle.loads(payload)
+        if self._reloads_templates:
+            compat.clear_template_caches()
         started = self._start(call.target)
         record_disruption(call.using, call.disrupted_at)
         refresh_connections()

@@ -221,7 +221,9 @@ def _describe_environment(recycling: Recycling) -> Environment:
         )
         for alias, given in connections.settings.items()
     }
-    return Environment(os.getcwd(), sys.path.copy(), databases, get_levels(), recycling)
+    return Environment(
+        os.getcwd(), sys.path.copy(), databases, get_levels(), recycling, pool.reloads_templates
+    )
 
 
 class ProcessPool:
@@ -230,6 +232,7 @@ class ProcessPool:
     def __init__(self) -> None:
         self.fork_server = ForkServer()
         self.prefork: Prefork | None = None  # set while `run_queues` uses prefork settings
+        self.reloads_templates = False  # whether each call reads its templates anew
         self._all: set[TaskProcess] = set()
         self._idle: list[TaskProcess] = []
         self._lock = threading.Lock()  # guards taking a process from `_idle`
