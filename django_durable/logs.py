@@ -13,13 +13,17 @@ import os
 import sys
 from bdb import BdbQuit
 from collections.abc import Callable, Mapping
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from copy import copy
 from datetime import UTC, datetime
-from functools import cache
+from functools import cache, partial
 from types import TracebackType
 from typing import Any, NamedTuple, TextIO
 
+from django.conf import settings
+from django.utils.log import AdminEmailHandler, RequireDebugTrue
+
+from django_durable import compat
 from django_durable.core.debugger import HOW_TO_DEBUG
 from django_durable.core.run import (
     Cancelled,
@@ -31,9 +35,16 @@ from django_durable.core.run import (
     Wait,
     Waiting,
 )
+from django_durable.core.task_logs import TASK_LOGGERS, RepeatedTaskLines
 from django_durable.exceptions import WorkflowFailed
 from django_durable.exceptions.messages import CONTROLS, escape_controls, escape_controls_in_json
-from django_durable.exceptions.tracebacks import leave_out_package, locate_error, show_traceback, walk_chain
+from django_durable.exceptions.tracebacks import (
+    has_traceback_note,
+    leave_out_package,
+    locate_error,
+    show_traceback,
+    walk_chain,
+)
 from django_durable.instrumentation import Span, is_expected, subscribe
 from django_durable.payloads import errors as recorded_errors
 from django_durable.payloads.classes import type_name
@@ -43,8 +54,6 @@ from django_durable.workflows.runtime.context import enclosing_workflow, step_he
 LEVELS = {0: logging.WARNING, 1: logging.INFO}
 # Other libraries log at DEBUG only with -v 3.
 ROOT_LEVELS = {0: logging.WARNING, 1: logging.INFO, 2: logging.INFO}
-# Django and its backport log two lines for each task, and Django's logger doesn't inherit the root's level.
-TASK_LOGGERS = ("django.tasks", "django_tasks")
 # The most characters of an error message that a log line shows. The traceback has the full message.
 LONGEST_REASON = 200
 PLAIN = frozenset(vars(logging.makeLogRecord({}))) | {"message", "asctime", "taskName"}
@@ -75,36 +84,91 @@ def configure(verbosity: int | None, style: str | None, stream: TextIO | None = 
 
     `verbosity` and `style` come from the command line, and override the LOGGING setting.
     """
+    undo = ExitStack()
     task_loggers = [logging.getLogger(name) for name in TASK_LOGGERS]
-    before = [(logger, logger.level, logger.handlers[:]) for logger in (package, everything, *task_loggers)]
-    is_silent = not package.hasHandlers()
+    unheard = _list_loggers_for_console(style)
+    for logger in {package, everything, *task_loggers, *unheard}:
+        undo.callback(logger.setLevel, logger.level)
+        undo.callback(setattr, logger, "handlers", logger.handlers[:])
+    _set_levels(verbosity, style)
+    if style is not None:
+        for logger in (package, everything):
+            logger.handlers = [handler for handler in logger.handlers if not _is_console(handler)]
+    console = _console(style, stream)
+    for logger in unheard:
+        logger.addHandler(console)
+
+    def list_consoles(logger: logging.Logger) -> list[logging.Handler]:
+        return [each for each in _list_handlers(logger) if each is console or _is_console(each)]
+
+    outcomes = _get_logger("workflow")
+    if levels := [each.level for each in list_consoles(outcomes)]:
+        for logger in task_loggers:
+            if not logger.hasHandlers():  # Python's handler of last resort would print its errors.
+                logger.addHandler(console)
+        repeated = RepeatedTaskLines(max(min(levels), outcomes.getEffectiveLevel()))
+        for handler in {each for logger in task_loggers for each in list_consoles(logger)}:
+            handler.addFilter(repeated)
+            undo.callback(handler.removeFilter, repeated)
+    return undo.close
+
+
+def _list_loggers_for_console(style: str | None) -> list[logging.Logger]:
+    """Return the loggers that need the worker's console handler. No record reaches two of them."""
+    tops = [everything] if package.propagate else [everything, package]
+    if style is None:
+        tops = [each for each in tops if _lacks_log(package) and _lacks_log(each)]
+    # A child that neither propagates nor has a handler is muted on purpose.
+    children = [each for each in compat.get_loggers() if each.name.startswith(f"{package.name}.")]
+    return tops + [
+        each for each in children if not each.propagate and _list_handlers(each) and _lacks_log(each)
+    ]
+
+
+def _set_levels(verbosity: int | None, style: str | None) -> None:
+    is_silent = _has_only_error_handlers(package)
     if verbosity is not None:
         package.setLevel(LEVELS.get(verbosity, logging.DEBUG))
     elif package.level == logging.NOTSET and (is_silent or style is not None):
         package.setLevel(logging.INFO)
     if verbosity == 0:
-        for logger in task_loggers:
+        for logger in map(logging.getLogger, TASK_LOGGERS):
             logger.setLevel(max(logger.getEffectiveLevel(), logging.WARNING))
-    if is_silent:
+    is_root_chosen = package.hasHandlers() and everything.level != logging.WARNING
+    if is_silent and _has_only_error_handlers(everything) and not is_root_chosen:
         everything.setLevel(ROOT_LEVELS.get(1 if verbosity is None else verbosity, logging.DEBUG))
-    if is_silent or style is not None:
-        for logger in (package, everything):
-            logger.handlers = [handler for handler in logger.handlers if not _is_console(handler)]
-        everything.addHandler(_console(style, stream))
 
-    def undo() -> None:
-        for logger, level, handlers in before:
-            logger.setLevel(level)
-            logger.handlers = handlers
 
-    return undo
+def _list_handlers(logger: logging.Logger) -> list[logging.Handler]:
+    """Return the handlers that a logger's records reach, except for those that discard everything."""
+    inherited = _list_handlers(logger.parent) if logger.propagate and logger.parent else []
+    return [each for each in logger.handlers if not _is_switched_off(each)] + inherited
+
+
+def _is_switched_off(handler: logging.Handler) -> bool:
+    needs_debug = any(isinstance(each, RequireDebugTrue) for each in handler.filters)
+    return type(handler) is logging.NullHandler or (needs_debug and not settings.DEBUG)
+
+
+def _lacks_log(logger: logging.Logger) -> bool:
+    """Return whether a logger's handlers, if it has any, do no more than report errors."""
+    return all(
+        isinstance(each, AdminEmailHandler)
+        or (max(each.level, logger.getEffectiveLevel()) >= logging.ERROR and not _is_console(each))
+        for each in _list_handlers(logger)
+    )
+
+
+def _has_only_error_handlers(logger: logging.Logger) -> bool:
+    """Return whether the logger's level can be lowered without, for example, mailing every routine line."""
+    return all(each.level >= logging.ERROR and not _is_console(each) for each in _list_handlers(logger))
 
 
 def _console(style: str | None, stream: TextIO | None) -> logging.Handler:
     handler = logging.StreamHandler(stream or sys.stderr)
     handler.setFormatter(JSONLines() if style == "json" else TextLines())
     handler.addFilter(RunFields())
-    handler.addFilter(_is_not_shown_by_django)
+    handler.addFilter(partial(_is_not_shown_elsewhere, handler, style))
     return handler
 
 
@@ -112,12 +176,14 @@ def _is_console(handler: logging.Handler) -> bool:
     return isinstance(handler, logging.StreamHandler) and handler.stream in (sys.stderr, sys.stdout)
 
 
-def _is_not_shown_by_django(record: logging.LogRecord) -> bool:
-    """Filter out the records that Django's own console handler already prints when DEBUG is on."""
-    if record.name.partition(".")[0] != "django":
-        return True
-    handlers = logging.getLogger("django").handlers
-    return not any(_is_console(each) and each.filter(record) for each in handlers)
+def _is_not_shown_elsewhere(console: logging.Handler, style: str | None, record: logging.LogRecord) -> bool:
+    """Filter out the records that another console handler prints, as Django's does when DEBUG is on."""
+    if style is not None and record.name.partition(".")[0] != "django":
+        return True  # Whatever reads the requested format needs all of the project's records.
+    others = set(_list_handlers(logging.getLogger(record.name))) - {console, *everything.handlers}
+    return not any(
+        _is_console(each) and record.levelno >= each.level and each.filter(record) for each in others
+    )
 
 
 def connect() -> Callable[[], None]:
@@ -141,10 +207,19 @@ def _escape(record: logging.LogRecord) -> bool:
             record.msg = escape_controls(message, newline=CONTINUED if is_multiline else "\\n")
             record.args = ()
         if record.exc_info and any(CONTROLS.search(_get_own_text(e)) for e in walk_chain(record.exc_info[1])):
-            text = logging.Formatter().formatException(record.exc_info)
+            text = logging.Formatter().formatException(_trim(record.exc_info))
             # Formatters reuse exc_text instead of formatting the traceback again.
             record.exc_text = CONTINUED[1:] + escape_controls(text, newline=CONTINUED)
     return True
+
+
+def _trim(exc_info: Any) -> Any:
+    """Return the `exc_info` to print: without frames, if the error's note has the only useful traceback.
+
+    The record keeps the frames, because error trackers group events by them.
+    """
+    kind, error, _ = exc_info
+    return (kind, error, None) if has_traceback_note(error) and not locate_error(error) else exc_info
 
 
 def _is_own(record: logging.LogRecord) -> bool:
@@ -374,5 +449,5 @@ class JSONLines(logging.Formatter):
             **extra,
         }
         if record.exc_info:
-            line["traceback"] = self.formatException(record.exc_info)
+            line["traceback"] = self.formatException(_trim(record.exc_info))
         return escape_controls_in_json(json.dumps(line, default=str, ensure_ascii=False))

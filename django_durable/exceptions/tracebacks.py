@@ -35,11 +35,16 @@ def show_traceback(error: BaseException, where: str) -> None:
     notes = getattr(error, "__notes__", None) or []
     if not isinstance(recorded, str) or not recorded or not isinstance(notes, list):
         return
-    if not any(isinstance(note, TracebackNote) for note in notes):
+    if not has_traceback_note(error):
         error.__notes__ = [
             *notes,
             TracebackNote(f"\nTraceback from {where}:\n\n{recorded.rstrip()}"),
         ]
+
+
+def has_traceback_note(error: BaseException | None) -> bool:
+    notes = getattr(error, "__notes__", None)
+    return isinstance(notes, list) and any(isinstance(note, TracebackNote) for note in notes)
 
 
 def leave_out_package(error: BaseException) -> None:

@@ -22,6 +22,7 @@ from django_durable import compat
 from django_durable.core.options import Options
 from django_durable.core.retry import LONGEST_INTERVAL, RetryPolicy
 from django_durable.core.run import Completed, Outcome, Run
+from django_durable.core.task_logs import logged_by_worker
 from django_durable.database import routing
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import ArgumentMismatch, WorkflowCancelled
@@ -333,7 +334,8 @@ class TaskAttempt:
         if attempt.task.takes_context or _is_observed(task_started, log_task_started):
             result = _load_result(attempt.task, attempt.run, args, kwargs)
             attempt.context_args = build_context(attempt.task, result, attempt.run.max_attempts)
-            _send(task_started, result)
+            with logged_by_worker(result.id):
+                _send(task_started, result)
         return attempt
 
     def _may_start_process(self) -> bool:

@@ -11,7 +11,7 @@ import logging
 import time
 from collections.abc import Callable, Coroutine
 from concurrent.futures import Future, wait
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from functools import partial
 from typing import Any, TypeVar, cast
 from weakref import WeakValueDictionary
@@ -31,6 +31,7 @@ from django_durable.core.run import (
     Run,
     Waiting,
 )
+from django_durable.core.task_logs import logged_by_worker
 from django_durable.database import routing
 from django_durable.database.locks import wait_for_write
 from django_durable.database.logins import LockedOut
@@ -380,7 +381,9 @@ class Runner:
             row = retry_on_outage(stored.first, self.using)
             if row is not None:
                 cause = execution.outcome.cause if isinstance(execution.outcome, Failed) else None
-                send_finished_for_row(row, cause)
+                # Django logs a cancelled task as an error, and the worker doesn't.
+                with nullcontext() if isinstance(execution.outcome, Cancelled) else logged_by_worker(row.id):
+                    send_finished_for_row(row, cause)
         except LockedOut:
             logger.error("Could not send task_finished for %s without a connection", execution.run.id)
         finally:
@@ -447,6 +450,7 @@ def _is_stored(outcome: Outcome) -> bool:
 def _log_task_finished(task: BaseTaskDeclaration, execution: Execution, was_owned: bool) -> None:
     try:
         if was_owned:
-            task.log_finished(execution.run)
+            with logged_by_worker(execution.run.id):
+                task.log_finished(execution.run)
     finally:
         execution.written(was_owned)

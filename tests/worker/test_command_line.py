@@ -352,6 +352,14 @@ def test_a_project_that_configures_logging_keeps_its_handlers(lines):
     assert logs.package.level == logging.DEBUG
 
 
+def test_the_command_leaves_the_projects_console_as_it_found_it(monkeypatch):
+    console = logging.StreamHandler()
+    monkeypatch.setattr(logs.everything, "handlers", [console])
+    undo = logs.configure(None, None)
+    undo()
+    assert (logs.everything.handlers, console.filters) == ([console], [])
+
+
 WITHOUT_PSYCOPG_3 = """
 import sys
 sys.modules["psycopg"] = None

@@ -28,6 +28,7 @@ from typing import Any, cast
 from django.utils.log import AdminEmailHandler
 
 from django_durable import compat
+from django_durable.core.task_logs import RepeatedTaskLines
 from django_durable.database import tenants
 from django_durable.database.kept import close_all
 from django_durable.exceptions.tracebacks import show_traceback
@@ -72,7 +73,9 @@ def _identify_handlers(owner: logging.Logger) -> dict[str, logging.Handler]:
         formatter = handler.formatter
         if isinstance(formatter, PreparedFormatter):
             formatter = formatter.original
-        classes = [type(each).__name__ for each in (handler, formatter, *handler.filters)]
+        # Only the worker adds this filter to the project's handlers.
+        filters = [each for each in handler.filters if not isinstance(each, RepeatedTaskLines)]
+        classes = [type(each).__name__ for each in (handler, formatter, *filters)]
         key = f"{owner.name} {handler.name or handler!r} {handler.level} {classes}"
         while key in handlers:
             key += "+"

@@ -1,0 +1,42 @@
+"""Keeps Django's log lines about a task off a console, if they repeat the worker's own line."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+
+# Django and its backport log two lines for each task, and Django's logger doesn't inherit the root's level.
+TASK_LOGGERS = ("django.tasks", "django_tasks")
+
+_run_id: ContextVar[str | None] = ContextVar("durable_logged_task", default=None)
+
+
+@contextmanager
+def logged_by_worker(run_id: str) -> Iterator[None]:
+    """Mark what Django logs about this task within the block as a repetition.
+
+    Elsewhere, Django's line may be the only one, as for a task that expires or that another backend executes.
+    """
+    token = _run_id.set(run_id)
+    try:
+        yield
+    finally:
+        _run_id.reset(token)
+
+
+class RepeatedTaskLines(logging.Filter):
+    """Rejects the repeated lines of `level` and above, which is where the worker's own lines are shown."""
+
+    def __init__(self, level: int) -> None:
+        super().__init__()
+        self.level = level
+
+    def filter(self, record: logging.LogRecord) -> bool:
+        if record.name not in TASK_LOGGERS or record.levelno < self.level:
+            return True
+        is_requested = (
+            record.levelno < logging.ERROR and logging.getLogger(record.name).level != logging.NOTSET
+        )
+        return is_requested or _run_id.get() not in (record.args or ())
