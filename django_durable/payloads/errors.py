@@ -404,11 +404,11 @@ def _format_traceback(error: BaseException) -> str:
     except Exception as fault:
         text = f"<no traceback: rendering it raised {type_name(type(fault))}>"
     recorded = vars(error).get(RECORDED_TRACEBACK)
-    if not isinstance(recorded, str):
+    if not (isinstance(recorded, str) and recorded):  # It is empty if the error still has its own frames.
         return text
     if error.__traceback__ is None and recorded.endswith(text):  # No project code has re-raised it.
         return recorded
-    return f"{recorded}\nThe recorded error was raised again:\n\n{text}"
+    return f"{recorded}\nThe error was raised again in the caller:\n\n{text}"
 
 
 def _minimal_record(error: BaseException, fault: Exception) -> str:
