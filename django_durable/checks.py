@@ -16,6 +16,7 @@ from django_durable import compat
 from django_durable.conf import Settings, is_eager_configured, settings
 from django_durable.database import routing
 from django_durable.database.schemas import is_tenant_app
+from django_durable.database.statements import suggest_postgresql
 from django_durable.models import DEFAULT_QUEUE, Queue
 from django_durable.models.sync import declared_queues, find_queue_mismatches
 from django_durable.payloads import serializer
@@ -330,6 +331,6 @@ def _check_alias(alias: str) -> Iterator[CheckMessage]:
     elif connections[alias].vendor != "postgresql":
         yield Error(
             f"PostgreSQL is required, but the database {alias!r} is {connections[alias].display_name}.",
-            hint="Use PostgreSQL for it, or set DURABLE['DATABASE'] to the alias of a PostgreSQL database.",
+            hint=f"{suggest_postgresql()} To keep runs in a second database, set DURABLE['DATABASE'].",
             id="durable.E001",
         )

@@ -17,8 +17,8 @@ from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.admin.utils import unquote
 from django.contrib.admin.widgets import AdminTextInputWidget
 from django.contrib.contenttypes.models import ContentType
-from django.core.exceptions import PermissionDenied
-from django.db import models
+from django.core.exceptions import ImproperlyConfigured, PermissionDenied
+from django.db import connections, models
 from django.http import (
     Http404,
     HttpRequest,
@@ -47,6 +47,33 @@ from django_durable.database import routing, statements
 from django_durable.models import WorkflowStatus
 
 LAST_SHOWN = "durable_database"  # the session key for the database that was last shown
+
+
+def find_database_problem() -> str:
+    """Return why the project can't store runs, as on SQLite, and what to do. Return "" if it can."""
+    try:
+        for alias in routing.aliases():
+            statements.require_postgresql(connections[alias])
+    except ImproperlyConfigured as error:
+        return str(error)
+    return ""
+
+
+def if_database_is_usable(site: admin.AdminSite, view: Callable[..., Any]) -> Callable[..., Any]:
+    """Wrap an admin view so that it is replaced by an explanation if the project can't store runs."""
+
+    def explain(request: HttpRequest, problem: str) -> HttpResponse:
+        request.current_app = site.name
+        context = {**site.each_context(request), "title": _("No runs are stored"), "problem": problem}
+        return TemplateResponse(request, "admin/durable/database_problem.html", context)
+
+    @wraps(view)
+    def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> Any:
+        if problem := find_database_problem():
+            return site.admin_view(explain)(request, problem)
+        return view(request, *args, **kwargs)
+
+    return wrapper
 
 
 def requested_database(request: HttpRequest) -> str:
@@ -151,7 +178,8 @@ class DurableAdmin(Admin):
         patterns = self.get_urls()
         for pattern in patterns:
             if pattern.callback is not None:  # An include() has no callback.
-                pattern.callback = with_dots_restored(in_requested_database(self, pattern.callback))
+                view = with_dots_restored(in_requested_database(self, pattern.callback))
+                pattern.callback = if_database_is_usable(self.admin_site, view)
         return patterns
 
     def build_route(self, page: str, route: str, view: Callable[..., Any], **kwargs: Any) -> URLPattern:

@@ -19,7 +19,7 @@ from django.utils.html import format_html
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 
-from django_durable.admin.base import log_once, may
+from django_durable.admin.base import find_database_problem, log_once, may
 from django_durable.admin.display import Links
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.database import routing
@@ -121,6 +121,9 @@ def batch_action(
     title = description or capfirst(name.rpartition(".")[2].replace("_", " "))
 
     def action(model_admin: Any, request: HttpRequest, queryset: QuerySet[Any]) -> None:
+        if problem := find_database_problem():
+            model_admin.message_user(request, problem, messages.ERROR)
+            return
         try:
             run = enqueue_selection(workflow, queryset)
         except DurableError as error:

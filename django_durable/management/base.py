@@ -21,13 +21,14 @@ from django.db.migrations.recorder import MigrationRecorder
 from django_durable import compat, discovery
 from django_durable.database import routing
 from django_durable.database.errors import OLD_TABLES, get_sqlstate
+from django_durable.database.statements import suggest_postgresql
 from django_durable.exceptions import DurableError
 from django_durable.exceptions.messages import escape_controls, first_line
 from django_durable.management.output import exit_on_broken_pipe, table
 from django_durable.models import Queue
 
 NOT_MIGRATED = (
-    "the tables in the database {!r} are older than this release ({} is missing): run `manage.py migrate{}`"
+    "the database {!r} isn't migrated for django_durable ({} is missing): run `manage.py migrate{}`"
 )
 # The options that Django gives every command. The first kind takes the next argument as its value.
 DJANGO_OPTION = re.compile(r"--settings|--pythonpath|--verbosity|-v")
@@ -42,7 +43,9 @@ def require_postgres(alias: str) -> None:
         raise CommandError(f"DATABASES has no {alias!r}; it has {', '.join(connections)}")
     vendor = connections[alias].vendor
     if vendor != "postgresql":
-        raise CommandError(f"database {alias!r} is {vendor}; the queues need PostgreSQL")
+        raise CommandError(
+            f"database {alias!r} is {vendor}; the queues need PostgreSQL. {suggest_postgresql()}"
+        )
 
 
 def add_database_option(*parsers: ArgumentParser, default: str = "the main one") -> None:

@@ -33,11 +33,13 @@ register = template.Library()
 @register.simple_tag(takes_context=True)
 def durable_overview(context: dict[str, Any]) -> dict[str, Any]:
     """Return the parts of the overview page that the user has permission to view."""
-    from django_durable.admin.base import requested_database, switch
+    from django_durable.admin.base import find_database_problem, requested_database, switch
     from django_durable.admin.display import DATABASE
     from django_durable.admin.overview import overview
 
     request = context["request"]
+    if problem := find_database_problem():
+        return {"database_problem": problem}
     if not routing.has_several():
         return overview(request) | {"database": None, "refresh": _get_refresh(request)}
     alias = requested_database(request)

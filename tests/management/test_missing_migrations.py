@@ -20,6 +20,14 @@ def test_a_worker_does_not_start_with_unapplied_migrations():
         call_command("run_queues", "--burst")
 
 
+def test_before_the_first_migrate_a_worker_does_not_claim_that_the_tables_are_old():
+    MigrationRecorder.Migration.objects.filter(app="durable").delete()
+    with connection.cursor() as cursor:
+        cursor.execute("ALTER TABLE durable_queue RENAME TO other_queue")
+    with pytest.raises(CommandError, match="isn't migrated"):
+        call_command("run_queues", "--burst")
+
+
 def test_tables_created_without_migrations_are_not_reported_as_unmigrated():
     MigrationRecorder.Migration.objects.filter(app="durable").delete()
     assert missing_migrations("default") == []

@@ -14,7 +14,7 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils.html import format_html
 
-from django_durable.admin.base import may
+from django_durable.admin.base import find_database_problem, may
 from django_durable.admin.display import Links, explain, moment, run_chip, short
 from django_durable.database import routing
 from django_durable.models.about import is_about
@@ -59,6 +59,8 @@ def _build_panel(site: AdminSite, request: HttpRequest, keys: Sequence[str], usi
 
     `keys` identify the instance, as in "shop.order:7". Runs get links if `site` has an admin for them.
     """
+    if problem := find_database_problem():
+        return {"problem": problem}
     links = Links(site.name) if site.is_registered(WorkflowStatus) else None
     with routing.DatabaseScope(using, pinned=True):
         # A project's own admin for runs may hide some of them.
