@@ -32,6 +32,7 @@ from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
+from django_durable.registry import workflows
 from django_durable.runs.reasons.causes import PAUSES, Cause, Reason, format_time, get_label
 from django_durable.runs.stats import Tally
 
@@ -369,6 +370,7 @@ class ShownReason:
     unpause: str = ""
     workflow: str | None = None
     because: tuple[ShownReason, ...] = ()
+    is_task: bool = False  # whether `workflow` names a task
 
 
 class ReasonsOnPage:
@@ -391,6 +393,7 @@ class ReasonsOnPage:
             unpause=self.links.resume(reason.cause, reason.queue, reason.workflow) if self.may_pause else "",
             workflow=reason.workflow,
             because=self.shown(reason.because),
+            is_task=bool(reason.workflow and workflows.is_task(reason.workflow)),
         )
 
     def _links(self, reason: Reason) -> list[tuple[str, str]]:

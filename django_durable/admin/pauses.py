@@ -19,7 +19,7 @@ from django_durable.exceptions import InvalidIdentifier, UnknownWorkflow
 from django_durable.models import WorkflowStatus
 from django_durable.models.pause import read_pauses
 from django_durable.registry import task_paths, workflows
-from django_durable.runs.reasons.waiting import explain_pause
+from django_durable.runs.reasons.waiting import describe_pause, explain_pause
 
 BUILT_IN = ("celery.", "django_durable.")  # the prefixes of the names that the project didn't declare
 
@@ -48,12 +48,15 @@ def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
             messages.success(request, text)
             return redirect(back(request, url))
     reasons = [explain_pause(pause) for pause in read_pauses(routing.current())]
+    names = _list_names()
+    is_task = name in names and workflows.is_task(name)  # A name from the URL must not cause an import.
     context: dict[str, Any] = {
         **site.each_context(request),
-        "title": _("Pause a workflow or task"),
+        "title": _("Pause a task") if is_task else _("Pause a workflow or task"),
         "url": url,
         "name": name,
-        "names": _list_names(),
+        "is_task": is_task,
+        "names": names,
         "reasons": ReasonsOnPage(links, may_pause=True).shown(reasons),
         "durable_alias": routing.pinned(),
     }
@@ -76,9 +79,11 @@ def _describe_unknown(name: str) -> str:
 
 def _pause(name: str) -> str:
     control.pause_workflows(name)
-    return _("Workflow '%(name)s' is paused.") % {"name": name}
+    return describe_pause(name)
 
 
 def _resume(name: str) -> str:
     control.unpause_workflows(name)
+    if workflows.is_task(name):
+        return _("Task '%(name)s' is no longer paused.") % {"name": name}
     return _("Workflow '%(name)s' is no longer paused.") % {"name": name}

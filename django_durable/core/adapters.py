@@ -38,6 +38,9 @@ class Adapter(Protocol):
     def get_body(self) -> object:
         """Return the one workflow function that executes all of this adapter's tasks."""
 
+    def is_task(self, run: Any) -> bool:
+        """Return whether the run executes one of this adapter's tasks, even an unregistered one."""
+
     def list_parameters(self, workflow: str) -> list[Parameter] | None:
         """Return the parameters of the task named `workflow`, or None if it isn't registered here."""
 

@@ -15,6 +15,7 @@ from typing import Any, ClassVar, Protocol, runtime_checkable
 from django.conf import settings
 from django.db import Error, transaction
 
+from django_durable.core.adapters import adapters
 from django_durable.core.header_keys import TASK_HEADER
 from django_durable.core.run import Outcome, Run
 from django_durable.core.states import FINAL
@@ -67,6 +68,16 @@ def find_task(name: str) -> BaseTaskDeclaration | None:
     """Return the declaration of the task with this name, or None if there is no such task."""
     declaration = workflows.get(name) if workflows.knows(name) else None
     return declaration if isinstance(declaration, BaseTaskDeclaration) else None
+
+
+def is_task(run: WorkflowStatus) -> bool:
+    """Return whether a run executes a task of any kind, even if this process doesn't have its code."""
+    return TASK_HEADER in run.headers or is_adapter_task(run) or workflows.is_task(run.name)
+
+
+def is_adapter_task(run: WorkflowStatus) -> bool:
+    """Return whether a run executes a task of a library such as Celery. Its steps are its attempts."""
+    return any(adapter.is_task(run) for adapter in adapters)
 
 
 def send_finished_for_row(row: WorkflowStatus, cause: BaseException | None = None) -> None:

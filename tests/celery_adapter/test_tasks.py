@@ -376,6 +376,14 @@ def test_the_admin_shows_arguments_attempts_and_errors(admin_client):
         assert text in page
 
 
+def test_the_admin_speaks_of_a_task_even_if_it_is_not_registered(app, admin_client):
+    for result in (flaky.delay(failures=1), app.send_task("not.deployed.yet")):
+        page = admin_client.get(f"/admin/durable/workflowstatus/{result.id}/change/").text
+        assert "Pause task" in page
+        assert "No steps" not in page
+        assert "Send a message" not in page
+
+
 def note_unpickling():
     calls.append("unpickled")
     return "parcel"

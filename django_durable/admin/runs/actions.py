@@ -22,7 +22,7 @@ from django_durable import api, control
 from django_durable.admin.base import log, require
 from django_durable.admin.display import Links, status_chip, with_query
 from django_durable.admin.runs.filters import calls_to_approve
-from django_durable.admin.runs.steps import STEPS_PER_PAGE, Steps
+from django_durable.admin.runs.steps import STEPS_PER_PAGE, Steps, has_no_own_steps
 from django_durable.core.header_keys import FORMAT_HEADER, TASK_HEADER
 from django_durable.core.options import Options, Storage, Way, list_options
 from django_durable.core.states import Status
@@ -40,6 +40,7 @@ from django_durable.runs.bulk import apply_to_batch
 from django_durable.runs.commands import acting_as, end_back_off, lock_allowed, preview, record_activity
 from django_durable.runs.enqueue import copy_turn_headers
 from django_durable.runs.headers import inheriting_context, replace_row_keys
+from django_durable.runs.tasks import is_task
 from django_durable.workflows.calls.children import enqueue_unrecorded
 
 BATCH = 1000  # runs per statement, so that locks are held only briefly
@@ -505,12 +506,16 @@ class RunCommands:
             "title": title,
             "opts": WorkflowStatus._meta,
             "run": self.run,
+            "is_plain_task": self._is_plain_task(),
             "run_url": self.links.run(self.run.pk),
             "back": self._build_return_url(),
             "media": self.admin.media,
             **values,
         }
         return TemplateResponse(self.request, f"admin/durable/workflowstatus/{template}.html", context)
+
+    def _is_plain_task(self) -> bool:
+        return is_task(self.run) and has_no_own_steps(History(self.run, self.using, around=1))
 
     def _build_return_url(self) -> str:
         """Return the URL of the list if the request carries its filters, or else of the run's page."""

@@ -48,6 +48,7 @@ from django_durable.admin.runs.steps import (
     Steps,
     find_position,
     find_start_near,
+    has_no_own_steps,
 )
 from django_durable.core.durations import in_words
 from django_durable.core.record_names import RECV, RETRIES, SET_EVENT, WRITE_STREAM
@@ -86,6 +87,7 @@ from django_durable.runs.reasons.suspects import count_suspected_crashes
 from django_durable.runs.reasons.waiting import is_held, why_waiting
 from django_durable.runs.refusals import STAND_IN, read_facts
 from django_durable.runs.stats import Tally
+from django_durable.runs.tasks import is_adapter_task, is_task
 from django_durable.workflows.calls.events import PROGRESS
 
 MAX_SHOWN = 20  # events, streams, messages and entries of the admin's log
@@ -217,6 +219,7 @@ class RunPage:
         if (facts := next(read_facts([run.pk], using, starts_over=True), None)) is None:
             raise Http404  # The run has just been deleted.
         self.facts = facts
+        self.is_task = is_task(run)
 
     def build_context(self) -> dict[str, Any]:
         run, request, may_see = self.run, self.request, self.may_see_payloads
@@ -225,17 +228,20 @@ class RunPage:
         # Omit the reasons about retries, because the failure notices describe those in more detail.
         reasons = [reason for reason in run.reasons if not (problems and reason.cause == Cause.RETRY)]
         values = PublishedValues(run, self.using, with_payloads=may_see)
-        message, steps = self._build_message_form(), self._build_step_page()
+        unread = values.read_pending()
+        steps = self._build_step_page()
+        message = self._build_message_form() if unread or not self._is_plain_task else None
         status = run_chip(run)
         given, output = Payload.of(run, "input"), Payload.of(run, "output")
         return {
+            "is_task": self.is_task,
             "status": status,
             "undo_status": undo_chip(self.facts),
             "follows": describe_follow_up(self.facts, self.links),
             "percent": None if run.status == Status.SUCCESS else read_percent(run),
             # The headline is shown right after the status badge, so don't repeat the badge's text.
             "headline": self._write_headline().removeprefix(strip_tags(status)).lstrip(": "),
-            "has_code": run.name == UNDO_WORKFLOW or run.name in workflows,
+            "has_code": run.name == UNDO_WORKFLOW or workflows.knows(run.name),
             "problems": [*self._describe_suspicion(), *problems],
             "reasons": ReasonsOnPage(self.links, may_pause=may(request, "pause_queue")).shown(reasons),
             "buttons": self._list_buttons(),
@@ -251,16 +257,22 @@ class RunPage:
             "result": output.format_output(run.name) if output and may_see else None,
             "attributes": format_value(run.attributes) if run.attributes and may_see else None,
             "steps": steps,
+            "shows_steps": bool(self._current.calls) or not self._is_plain_task,
+            "steps_are_attempts": is_adapter_task(run),
             "failed_steps": self._count_failed_steps(),
             "last_step": LAST_STEP,
             "may_repeat": any(row.commands for row in steps.rows),
             "message": message,
             "approvals": calls_to_approve(run, self.using) if message and may_see else [],
             "published": values.read_published(),
-            "unread": values.read_pending(),
+            "unread": unread,
             "activity": self._list_activity(),
             "details": [(label, value) for label, value in self._list_details() if value],
         }
+
+    @cached_property
+    def _is_plain_task(self) -> bool:
+        return self.is_task and has_no_own_steps(self._current)
 
     @cached_property
     def _requested_step(self) -> int | None:
@@ -335,7 +347,9 @@ class RunPage:
             return ""  # The run has probably stopped. Its reason says so.
         if call := next((call for call in history.calls if call.is_first_attempt), None):
             words = {"step": describe_call(call.name)[0], "duration": length(history.now - call.begin)}
-            return _("step %(step)s for %(duration)s") % words
+            return (
+                _("for %(duration)s") if self._is_plain_task else _("step %(step)s for %(duration)s")
+            ) % words
         if run.status != Status.PENDING or any(call.end is None for call in history.calls):
             return ""
         since = max(history.last_progress, history.claimed_at or history.created_at)
@@ -364,7 +378,9 @@ class RunPage:
                 "The run may be killing them, for example by using too much memory. Fix that, then resume it."
             )
             title = _("Its workers died before it had finished a step")
-            if history.fatal_step:
+            if self._is_plain_task:
+                title = _("Its workers died before the task had finished")
+            elif history.fatal_step:
                 title = _("Its last worker died in step %(step)s")
                 title %= {"step": describe_call(history.fatal_step)[0]}
             elif history.calls:
@@ -391,8 +407,10 @@ class RunPage:
     def _describe_failure(self, failure: Failure | None, steps: Steps) -> FailureNotice:
         history = self._current
         position = find_position(history, self._failed_step or LAST_STEP)
-        if not (calls := [call for call in history.calls[position : position + 1] if call.failed]):
-            return FailureNotice(_("The workflow raised an error"), failure, is_final=True)
+        calls = [call for call in history.calls[position : position + 1] if call.failed]
+        if not calls or self._is_plain_task:
+            title = _("The task raised an error") if self.is_task else _("The workflow raised an error")
+            return FailureNotice(title, failure, is_final=True)
         (row,) = steps.build_rows(calls)
         if row.kind == "child":
             title = _("Child run %(step)s failed")
@@ -586,7 +604,7 @@ class RunPage:
 
     def _list_details(self) -> Iterator[tuple[str, Any]]:
         run, links, history = self.run, self.links, self._current
-        yield _("Workflow"), _link(links.runs(name=run.name), run.name)
+        yield _("Task") if self.is_task else _("Workflow"), _link(links.runs(name=run.name), run.name)
         yield _("Queue"), _link(links.to("queue", run.queue), run.queue)
         yield _("Worker"), self._describe_worker()
         yield _("Parent"), run.parent_id and links.link("workflowstatus", run.parent_id)

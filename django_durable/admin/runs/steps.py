@@ -43,6 +43,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads.errors import Failure
 from django_durable.runs.reasons.causes import format_time
 from django_durable.runs.reasons.waiting import describe_cursor
+from django_durable.runs.tasks import is_adapter_task
 
 STEPS_PER_PAGE = 50
 STEPS_BEFORE_FAILURE = 10  # how many rows a page shows above the failure at which it opens
@@ -122,6 +123,11 @@ class StepPage:
     @property
     def numbers(self) -> list[int]:
         return [row.number for row in self.rows if row.number]
+
+
+def has_no_own_steps(history: History) -> bool:
+    """Return whether the project's code has neither called a step nor waited for anything in this run."""
+    return is_adapter_task(history.run) or not (history.calls or history.wait_topic or history.fatal_step)
 
 
 def find_position(history: History, number: int) -> int:
@@ -241,7 +247,7 @@ class Steps:
         if name == GIVEN_UP:
             kept = output.parse() if output else None
             row.detail = str(kept.get("call", "")) if isinstance(kept, dict) else ""
-            row.note = _("The workflow cancelled this call.")
+            row.note = _("The run's own code cancelled this call.")
         elif error:
             row.failure = error.failure(self.run.name, name)
         elif name.startswith(CURSOR):
@@ -354,7 +360,7 @@ class Steps:
             begin = begin if history.records else history.claimed_at or begin
         elif status == PARKED:
             title, kind, bar = _("Never finished"), "step", "bad"
-            note = _("The run lost its worker here, in the next step or in the workflow's own code.")
+            note = _("The run lost its worker here, in the next step or in the code between steps.")
             if history.fatal_step:
                 title, note = describe_call(history.fatal_step)[0], title
         elif status == Status.CANCELLED and history.wait_topic and have_calls_ended:

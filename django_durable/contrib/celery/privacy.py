@@ -39,6 +39,12 @@ class CeleryAdapter:
     def get_body(self) -> object:
         return run_task
 
+    def is_task(self, run: WorkflowStatus) -> bool:
+        match run.headers:
+            case {"on_failure": {"name": report_ending.name}}:
+                return True
+        return False
+
     def list_parameters(self, workflow: str) -> list[Parameter] | None:
         task = get_app().tasks.get(workflow)
         return None if task is None else _list_parameters(task.run)
@@ -122,8 +128,9 @@ def _parse_message(kwargs: Any) -> Message | None:
 
 
 def _read_message(run: WorkflowStatus) -> Message | None:
-    is_task = run.headers.get("on_failure", {}).get("name") == report_ending.name
-    return _parse_message(integration.decode_call(run.input, run.serialization)[1]) if is_task else None
+    if not adapter.is_task(run):
+        return None
+    return _parse_message(integration.decode_call(run.input, run.serialization)[1])
 
 
 def _parse_repr(text: str) -> Any:

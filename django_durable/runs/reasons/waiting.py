@@ -40,6 +40,7 @@ from django_durable.models.pause import (
 from django_durable.models.queue import HELD_UNTIL, Turn
 from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
+from django_durable.registry import workflows
 from django_durable.runs.checkpoints import Cursor
 from django_durable.runs.reasons.causes import AbleWorkers, Cause, Reason, format_error_type, format_time
 from django_durable.runs.reasons.limits import FullLimits, explain_hold, explain_waiting_steps
@@ -81,7 +82,7 @@ def _is_skipped(run: Any, workers: AbleWorkers) -> bool:
 def _explain_missing_code(run: Any) -> Reason:
     kind = format_error_type(summary(run.error).type)
     if kind == UnknownWorkflow.__name__:
-        text = _("No worker has the code for workflow '%(name)s'.") % {"name": run.name}
+        text = _("No worker has the code for '%(name)s'.") % {"name": run.name}
     else:
         text = _("The deployed code doesn't fit this run (%(error)s).") % {"error": kind}
     todo = _("deploy the right code, or cancel the run.")
@@ -91,8 +92,15 @@ def _explain_missing_code(run: Any) -> Reason:
 def explain_pause(pause: WorkflowPause) -> Reason:
     if pause.limit_key is not None:
         return explain_hold(pause.limit_key, pause.until.timestamp())
-    text = _("Workflow '%(name)s' is paused.") % {"name": pause.name}
-    return Reason(cause=Cause.WORKFLOW_PAUSED, text=text, todo=_("resume the workflow."), workflow=pause.name)
+    todo = _("resume the task.") if workflows.is_task(pause.name) else _("resume the workflow.")
+    return Reason(
+        cause=Cause.WORKFLOW_PAUSED, text=describe_pause(pause.name), todo=todo, workflow=pause.name
+    )
+
+
+def describe_pause(name: str) -> str:
+    text = _("Task '%(name)s' is paused.") if workflows.is_task(name) else _("Workflow '%(name)s' is paused.")
+    return text % {"name": name}
 
 
 def describe_still_running(count: int) -> str:
