@@ -264,6 +264,20 @@ def check_eager(**_: Any) -> list[CheckMessage]:
     ]
 
 
+@register(TAG, deploy=True)
+def check_embedded(**_: Any) -> list[CheckMessage]:
+    """Warn about each database that uses the embedded server (W011)."""
+    return [
+        Warning(
+            f"The database {alias!r} uses the embedded PostgreSQL, which is only for development and tests.",
+            hint="In production, use 'django.db.backends.postgresql' and a server that has backups.",
+            id="durable.W011",
+        )
+        for alias in connections
+        if compat.get_engine(alias) == "django_durable.contrib.embedded"
+    ]
+
+
 def _catch(function: Callable[[], object]) -> str | None:
     """Call a function, and return the message of the configuration error that it raises, if any."""
     try:
