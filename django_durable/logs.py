@@ -140,14 +140,14 @@ def _set_levels(verbosity: int | None, style: str | None) -> None:
 
 
 def _list_handlers(logger: logging.Logger) -> list[logging.Handler]:
-    """Return the handlers that a logger's records reach, except for those that discard everything."""
+    """Return the handlers that a logger's records reach, except for those that DEBUG has switched off."""
     inherited = _list_handlers(logger.parent) if logger.propagate and logger.parent else []
     return [each for each in logger.handlers if not _is_switched_off(each)] + inherited
 
 
 def _is_switched_off(handler: logging.Handler) -> bool:
     needs_debug = any(isinstance(each, RequireDebugTrue) for each in handler.filters)
-    return type(handler) is logging.NullHandler or (needs_debug and not settings.DEBUG)
+    return needs_debug and not settings.DEBUG
 
 
 def _lacks_log(logger: logging.Logger) -> bool:

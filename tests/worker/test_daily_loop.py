@@ -80,7 +80,6 @@ HANDLERS = {
     "errors": {"class": "logging.FileHandler", "filename": "errors.log", "level": "ERROR"},
     "file": {"class": "logging.FileHandler", "filename": "all.log"},
     "mail": {"class": "django.utils.log.AdminEmailHandler"},
-    "null": {"class": "logging.NullHandler"},
 }
 LOGGERS = {
     "default": {},
@@ -88,7 +87,6 @@ LOGGERS = {
     "errors of the root": {"": {"handlers": ["errors"]}, "app": {"handlers": ["console"]}},
     "no propagation": {"django_durable": {"handlers": ["errors"], "propagate": False}},
     "errors of a child": {"django_durable.workflow": {"handlers": ["errors"], "propagate": False}},
-    "null": {"django_durable": {"handlers": ["null"]}},
     "root console": {"": {"handlers": ["console"], "level": "INFO"}},
     "package console": {"django_durable": {"handlers": ["console"], "level": "INFO", "propagate": False}},
 }
