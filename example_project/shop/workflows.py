@@ -93,7 +93,8 @@ def refund(order_id: int) -> None:
 def charge(order_id: int, *, idempotency_key: str = "") -> str:
     """Charge the card. The provider can't join a transaction, so the key is what makes a retry safe."""
     order = Order.objects.get(pk=order_id)
-    return gateway.charge(order.number, order.total, order.card, idempotency_key=idempotency_key)
+    key = idempotency_key or order.number  # There is no key if the step is called outside a workflow.
+    return gateway.charge(order.number, order.total, order.card, idempotency_key=key)
 
 
 @step(atomic=True)
@@ -114,7 +115,8 @@ def decline(order_id: int, reason: str) -> None:
 
 @step(max_attempts=5)
 def confirm(order_id: int, *, idempotency_key: str = "") -> None:
-    emails.send_confirmation(Order.objects.get(pk=order_id), idempotency_key)
+    order = Order.objects.get(pk=order_id)
+    emails.send_confirmation(order, idempotency_key or order.number)
 
 
 @workflow(name="shop.import_catalogue", queue="imports")
@@ -181,5 +183,5 @@ def report() -> int:
 def mail_report(until: datetime | None, *, idempotency_key: str = "") -> int:
     until = until or timezone.now()  # A run that was started manually has no scheduled time.
     orders = Order.objects.filter(created_at__gte=until - timedelta(days=1), created_at__lt=until).count()
-    emails.send_report(until, orders, idempotency_key)
+    emails.send_report(until, orders, idempotency_key or f"{until:%Y-%m-%d}")
     return orders
