@@ -551,8 +551,13 @@ class Registry:
         return None
 
     def is_task(self, name: str) -> bool:
-        """Return whether this is the name of a Django task, or of a task of a library such as Celery."""
-        return self.knows(name) and (self.get(name).may_do_without_steps or bool(self.find_adapter(name)))
+        """Return whether this is the name of a Django task, or of a task of a library such as Celery.
+
+        Unlike `knows()`, this doesn't import the task's module.
+        """
+        if name in self:
+            return self.get(name).may_do_without_steps or bool(self.find_adapter(name))
+        return self.get_task_path(name) in task_paths
 
     def meant_by(self, name: str) -> str | None:
         """Return the registered name most similar to `name`, for a "Did you mean" hint, or None.

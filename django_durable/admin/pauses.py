@@ -49,7 +49,7 @@ def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
             return redirect(back(request, url))
     reasons = [explain_pause(pause) for pause in read_pauses(routing.current())]
     names = _list_names()
-    is_task = name in names and workflows.is_task(name)  # A name from the URL must not cause an import.
+    is_task = workflows.is_task(name)
     context: dict[str, Any] = {
         **site.each_context(request),
         "title": _("Pause a task") if is_task else _("Pause a workflow or task"),

@@ -241,7 +241,7 @@ class RunPage:
             "percent": None if run.status == Status.SUCCESS else read_percent(run),
             # The headline is shown right after the status badge, so don't repeat the badge's text.
             "headline": self._write_headline().removeprefix(strip_tags(status)).lstrip(": "),
-            "has_code": run.name == UNDO_WORKFLOW or workflows.knows(run.name),
+            "has_code": run.name == UNDO_WORKFLOW or run.name in workflows or workflows.is_task(run.name),
             "problems": [*self._describe_suspicion(), *problems],
             "reasons": ReasonsOnPage(self.links, may_pause=may(request, "pause_queue")).shown(reasons),
             "buttons": self._list_buttons(),
