@@ -11,8 +11,11 @@ import json
 import logging
 import os
 import sys
+import traceback
 from bdb import BdbQuit
 from collections.abc import Callable, Mapping
+from concurrent import futures
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from copy import copy
 from datetime import UTC, datetime
@@ -36,6 +39,7 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.core.task_logs import TASK_LOGGERS, RepeatedTaskLines
+from django_durable.database.kept import close_all
 from django_durable.exceptions import WorkflowFailed
 from django_durable.exceptions.messages import CONTROLS, escape_controls, escape_controls_in_json
 from django_durable.exceptions.tracebacks import (
@@ -106,7 +110,10 @@ def configure(verbosity: int | None, style: str | None, stream: TextIO | None = 
         for logger in task_loggers:
             if not logger.hasHandlers():  # Python's handler of last resort would print its errors.
                 logger.addHandler(console)
-        repeated = RepeatedTaskLines(max(min(levels), outcomes.getEffectiveLevel()))
+        level = max(min(levels), outcomes.getEffectiveLevel())
+        if level <= logging.ERROR:  # The worker's console shows none of Django's routine lines unasked.
+            console.addFilter(RepeatedTaskLines(logging.NOTSET))
+        repeated = RepeatedTaskLines(level)
         for handler in {each for logger in task_loggers for each in list_consoles(logger)}:
             handler.addFilter(repeated)
             undo.callback(handler.removeFilter, repeated)
@@ -152,11 +159,15 @@ def _is_switched_off(handler: logging.Handler) -> bool:
 
 def _lacks_log(logger: logging.Logger) -> bool:
     """Return whether a logger's handlers, if it has any, do no more than report errors."""
-    return all(
-        isinstance(each, AdminEmailHandler)
-        or (max(each.level, logger.getEffectiveLevel()) >= logging.ERROR and not _is_console(each))
-        for each in _list_handlers(logger)
-    )
+    return all(_only_reports_errors(each, logger) for each in _list_handlers(logger))
+
+
+def _only_reports_errors(handler: logging.Handler, logger: logging.Logger) -> bool:
+    if isinstance(handler, AdminEmailHandler):
+        return True
+    if isinstance(handler, logging.FileHandler) and logger.getEffectiveLevel() >= logging.ERROR:
+        return True
+    return handler.level >= logging.ERROR and not _is_console(handler)
 
 
 def _has_only_error_handlers(logger: logging.Logger) -> bool:
@@ -245,7 +256,12 @@ def log(span: Span) -> None:
         return  # These are the most frequent lines, so don't build them unless they will be logged.
     line = (describe or _describe_span)(span)
     extra = {"event": span.name, "seconds": span.seconds, **line.extra}
-    logger.log(line.level, line.message, extra=extra, exc_info=line.error)
+    try:
+        logger.log(line.level, line.message, extra=extra, exc_info=line.error)
+    except Exception:
+        # Django 6.1's mail handler raises if the mail server is down. Logging that would raise again.
+        print(f"A log handler failed for: {escape_controls(line.message)}", file=sys.stderr)
+        traceback.print_exc(chain=False)
 
 
 @cache
@@ -451,3 +467,37 @@ class JSONLines(logging.Formatter):
         if record.exc_info:
             line["traceback"] = self.formatException(_trim(record.exc_info))
         return escape_controls_in_json(json.dumps(line, default=str, ensure_ascii=False))
+
+
+class BackgroundEmailHandler(AdminEmailHandler):
+    """Django's `AdminEmailHandler`, but it sends from a thread, so a slow mail server can't stall a worker.
+
+    An exiting process waits for its remaining emails, for ten seconds at most if it is a forked worker or has
+    abandoned runs. If sending fails, the error is printed.
+    """
+
+    _latest: Future[None] | None = None
+
+    def send_mail(self, *args: Any, **kwargs: Any) -> None:
+        try:
+            self._latest = _get_sender(os.getpid()).submit(self._send, *args, **kwargs)
+        except RuntimeError:  # The interpreter is shutting down.
+            super().send_mail(*args, **kwargs)
+
+    def flush(self) -> None:
+        # This is for a process that exits without waiting for its threads, so it must not hang.
+        if self._latest is not None:
+            futures.wait([self._latest], timeout=10)
+
+    def _send(self, *args: Any, **kwargs: Any) -> None:
+        try:
+            super().send_mail(*args, **kwargs)
+        except Exception:
+            traceback.print_exc()
+        finally:
+            close_all()  # Some mail backends use the database.
+
+
+@cache  # A forked process needs its own thread.
+def _get_sender(pid: int) -> ThreadPoolExecutor:
+    return ThreadPoolExecutor(1, thread_name_prefix="durable-email")

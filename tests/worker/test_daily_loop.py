@@ -184,6 +184,55 @@ def test_the_manuals_setting_mails_each_failed_workflow_and_task_once(project):
     assert len(list_subjects(project)) == 3
 
 
+SLOW_MAIL = """
+import time
+from pathlib import Path
+
+from django.core.mail.backends.filebased import EmailBackend
+
+class Slow(EmailBackend):
+    def send_messages(self, messages):
+        while not Path("answer").exists():
+            time.sleep(0.05)
+        time.sleep(1)
+        return super().send_messages(messages)
+"""
+BROKEN_MAIL = """
+from django.core.mail.backends.base import BaseEmailBackend
+
+class Broken(BaseEmailBackend):
+    def send_messages(self, messages):
+        raise ConnectionError("no mail server")
+"""
+
+
+@pytest.mark.parametrize("processes", ["1", "2"])
+def test_a_slow_mail_server_delays_no_run_and_gets_every_email(project, server, processes):
+    project.write("app/mail.py", SLOW_MAIL)
+    project.write("settings.py", "EMAIL_BACKEND = 'app.mail.Slow'")
+    project.write("settings.py", find_snippet("production/workers.md", "LOGGING"))
+    project.python("from app.workflows import *\nfor _ in range(5): settle.enqueue()")
+    worker = project.start("-m", "django", "run_queues", "--burst", "--slots=1", "--processes", processes)
+    failed = "SELECT count(*) FROM durable_workflow_status WHERE status = 'ERROR'"
+    worker.until(lambda: server.value(failed) == 5)
+    project.write("answer", "")
+    assert worker.wait() == 0
+    assert len(list_subjects(project)) == 5
+
+
+@pytest.mark.parametrize("follows_manual", [True, False])
+def test_a_failure_is_printed_although_its_email_cannot_be_sent(project, follows_manual):
+    project.write("app/mail.py", BROKEN_MAIL)
+    project.write("settings.py", "EMAIL_BACKEND = 'app.mail.Broken'")
+    if follows_manual:
+        project.write("settings.py", find_snippet("production/workers.md", "LOGGING"))
+    else:
+        set_loggers(project, {"django_durable": {"handlers": ["mail"]}})
+    output = work(project, jobs="settle, settle")
+    assert output.count("failed: ZeroDivisionError") == 2
+    assert "no mail server" in output
+
+
 def test_edited_and_new_templates_take_effect_without_a_restart(project):
     def render():
         return project.python("""
