@@ -72,7 +72,8 @@ class Server:
         # The path of a socket is limited to 103 bytes on macOS, and libpq splits a host name at commas.
         if len(os.fsencode(self.data)) > 80 or "," in str(self.data):
             lock = os.fstat(self._users_lock)
-            self.sockets = Path(f"/tmp/devdb-{lock.st_uid}-{lock.st_dev}-{lock.st_ino}")
+            # TMPDIR may be long too, and may differ between the processes.
+            self.sockets = Path("/tmp") / f"devdb-{lock.st_uid}-{lock.st_dev}-{lock.st_ino}"
 
     def url(self, dbname: str) -> str:
         return f"postgresql://{USER}@/{quote(dbname)}?host={quote(str(self.sockets), safe='')}&port={PORT}"
