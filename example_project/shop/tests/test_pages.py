@@ -74,7 +74,7 @@ class ShopTests(TestCase):
         order = create_order(self.heathrow)
         order.state = Order.State.SHIPPED
         order.save()
-        url = f"{order.get_absolute_url()}resend/"
+        url = f"{order.get_absolute_url()}letter/"
         self.assertContains(self.client.get(order.get_absolute_url()), f'action="{url}"')
         for _ in range(2):
             self.assertRedirects(self.client.post(url), order.get_absolute_url())
