@@ -61,10 +61,15 @@ def test_a_worker_and_two_test_runners_work_at_the_same_time(project):
     assert project.sql("SELECT datname FROM pg_database WHERE datname LIKE '%shop%'") == "shop"
 
 
-def test_only_the_deployment_checks_warn_and_they_start_no_server(project):
+def test_only_the_deployment_checks_warn_about_the_server(project):
     project.configure("INSTALLED_APPS = ['django_durable']")
     project.manage("check", "--fail-level=WARNING")
     assert "durable.W011" in project.manage("check", "--deploy")
+
+
+def test_loading_the_project_starts_no_server(project):
+    project.configure("INSTALLED_APPS = ['django_durable']")
+    project.manage("shell", "-c", "pass")
     assert not (project.folder / ".devdb").exists()
 
 

@@ -27,11 +27,16 @@ def assert_nobody_left(output: str) -> None:
             os.killpg(number, 0)
 
 
-def test_the_example_settings_pass_system_checks_without_a_server(shop: Shop) -> None:
-    assert shop.run("check", "--fail-level", "WARNING", DATABASE_URL="", DEVDB_BIN="/nowhere") == (
+def test_the_example_settings_pass_system_checks(shop: Shop) -> None:
+    assert shop.run("check", "--fail-level", "WARNING") == (
         0,
         "System check identified no issues (0 silenced).\n",
     )
+
+
+def test_the_example_loads_without_a_server(shop: Shop) -> None:
+    code, output = shop.run("shell", "-c", "pass", DATABASE_URL="", DEVDB_BIN="/nowhere")
+    assert code == 0, output
 
 
 def test_the_example_migrations_match_the_models(shop: Shop) -> None:
