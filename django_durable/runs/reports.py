@@ -80,7 +80,7 @@ class Reporter:
         self._pid = os.getpid()
         self._reports: dict[Fence, Report] = {}
         self._queries: deque[tuple[Query, Future[Rows | None]]] = deque()
-        self._writing = threading.Lock()
+        self._writing = threading.Condition()
         self._query_thread: ThreadPoolExecutor | None = None  # executes the queries if there is no `wake`
 
     @property
@@ -115,6 +115,18 @@ class Reporter:
         if self._wake is not None and (previous is None or due < previous.due or due <= time.monotonic()):
             self._wake()
         return report
+
+    def await_report(self, fence: Fence) -> None:
+        """If a run's progress is due, wait until the writing thread has tried to store it."""
+        if self._wake is None or self.is_direct:
+            return
+
+        def is_nothing_due() -> bool:
+            report = self._reports.get(fence)
+            return report is None or report.due > time.monotonic()
+
+        with self._writing:
+            self._writing.wait_for(is_nothing_due, INTERVAL)
 
     def fetch(self, query: Query) -> Rows | None:
         """Execute a query on another thread, and return its rows once it has committed.
@@ -157,6 +169,7 @@ class Reporter:
                 due = time.monotonic() + INTERVAL
                 for report in left:  # A value that has been reported meanwhile takes precedence.
                     self._reports.setdefault(report.change.fence, report._replace(due=due))
+                self._writing.notify_all()
         return {report.change.fence for report in left}
 
     def _store_valid(self, reports: list[Report]) -> list[Report]:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.stack.processes import until
 
 WORKFLOWS = """
@@ -16,7 +18,9 @@ WORKFLOWS = """
 
     @step
     def render(kind):
-        progress("rendering")
+        if kind == "parent" and Path("slow").exists():
+            time.sleep(0.1)
+        progress(kind)
         if kind == "parent":
             child.enqueue()
         with open("calls", "a") as calls:
@@ -29,13 +33,28 @@ WORKFLOWS = """
         render(kind)
 """
 
+# The worker is still storing the other run's progress when the parent reports its own. By the time it gets to
+# the parent's, the enqueue would have locked the run.
+SLOW_WRITES = """
+    CREATE FUNCTION pause() RETURNS trigger LANGUAGE plpgsql
+        AS 'BEGIN PERFORM pg_sleep(0.4); RETURN NEW; END';
+    CREATE TRIGGER pause BEFORE INSERT ON durable_event
+        FOR EACH ROW WHEN (NEW.value ~ 'alone') EXECUTE FUNCTION pause();
+    CREATE TRIGGER pause BEFORE INSERT ON durable_workflow_status
+        FOR EACH ROW WHEN (NEW.name = 'child') EXECUTE FUNCTION pause();
+"""
 
+
+@pytest.mark.parametrize("has_slow_writes", [False, True])
 def test_a_database_restart_does_not_repeat_a_step_that_reported_progress_or_enqueued_a_run(
-    project, postgres
+    project, postgres, has_slow_writes
 ):
     project.write("app/workflows.py", WORKFLOWS)
     project.write("calls", "")
     project.manage("migrate")
+    if has_slow_writes:
+        project.write("slow", "")
+        postgres.query(SLOW_WRITES)
     project.python("from app.workflows import report\nreport.enqueue('alone')\nreport.enqueue('parent')")
     worker = project.worker("--slots=3")
 

@@ -304,6 +304,10 @@ def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
     context = enclosing_workflow()
     if context is None or current_workflow() is not None:
         return act()
+    if not connections[context.using].in_atomic_block:
+        # Let earlier progress go first. If both writes locked the run at once, the worker couldn't prove that
+        # this one has survived a database restart, and would repeat the step. See `runs.ownership`.
+        context.host.writer.reporter.await_report(context.fence)
     return transact(context, act, own_row_first=own_row_first)
 
 
