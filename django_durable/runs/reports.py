@@ -80,7 +80,9 @@ class Reporter:
         self._pid = os.getpid()
         self._reports: dict[Fence, Report] = {}
         self._queries: deque[tuple[Query, Future[Rows | None]]] = deque()
-        self._writing = threading.Condition()
+        self._writing = threading.Lock()
+        self._being_written: Collection[Fence] = ()
+        self._waiters: deque[threading.Event] = deque()  # The next `write()` sets these when it ends.
         self._query_thread: ThreadPoolExecutor | None = None  # executes the queries if there is no `wake`
 
     @property
@@ -91,7 +93,7 @@ class Reporter:
     @property
     def due_in(self) -> float:
         """Seconds until `write()` has something to do."""
-        if self._queries:
+        if self._queries or self._waiters:
             return 0.0
         if not self._reports:
             return math.inf
@@ -117,16 +119,16 @@ class Reporter:
         return report
 
     def await_report(self, fence: Fence) -> None:
-        """If a run's progress is due, wait until the writing thread has tried to store it."""
+        """If a run's progress is due, wait up to INTERVAL for the writing thread's attempt to store it."""
         if self._wake is None or self.is_direct:
             return
-
-        def is_nothing_due() -> bool:
-            report = self._reports.get(fence)
-            return report is None or report.due > time.monotonic()
-
-        with self._writing:
-            self._writing.wait_for(is_nothing_due, INTERVAL)
+        report = self._reports.get(fence)
+        is_due = report is not None and report.due <= time.monotonic()
+        if is_due or fence in self._being_written:
+            written = threading.Event()
+            self._waiters.append(written)
+            self._wake()
+            written.wait(INTERVAL)
 
     def fetch(self, query: Query) -> Rows | None:
         """Execute a query on another thread, and return its rows once it has committed.
@@ -148,9 +150,14 @@ class Reporter:
         """Execute the waiting queries, and store the progress that is due."""
         for _ in range(len(self._queries)):
             self._answer(*self._queries.popleft())
-        if self._reports:
-            now = time.monotonic()
-            self._write([fence for fence, report in self._reports.copy().items() if report.due <= now])
+        waiting = len(self._waiters)
+        try:
+            if self._reports:
+                now = time.monotonic()
+                self._write([fence for fence, report in self._reports.copy().items() if report.due <= now])
+        finally:
+            for _ in range(waiting):
+                self._waiters.popleft().set()
 
     def flush(self, fences: Collection[Fence]) -> Collection[Fence]:
         """Store the last progress of executions that are about to end. Return those for which that failed."""
@@ -162,6 +169,7 @@ class Reporter:
 
     def _write(self, fences: Collection[Fence]) -> Collection[Fence]:
         with self._writing:  # Another thread may be storing the value that `flush()` has to wait for.
+            self._being_written = fences
             left = [self._reports.pop(fence) for fence in fences if fence in self._reports]
             try:
                 left = self._store_valid(left) if left else left
@@ -169,7 +177,7 @@ class Reporter:
                 due = time.monotonic() + INTERVAL
                 for report in left:  # A value that has been reported meanwhile takes precedence.
                     self._reports.setdefault(report.change.fence, report._replace(due=due))
-                self._writing.notify_all()
+                self._being_written = ()
         return {report.change.fence for report in left}
 
     def _store_valid(self, reports: list[Report]) -> list[Report]:

@@ -19,7 +19,7 @@ import threading
 import time
 import uuid
 from collections import deque
-from collections.abc import Callable, MutableMapping
+from collections.abc import MutableMapping
 from copy import copy
 from functools import partial
 from importlib import import_module
@@ -75,25 +75,6 @@ class Lock:
 
     def __exit__(self, *_: object) -> None:
         self.release()
-
-
-class Condition(Lock):
-    def __init__(self) -> None:
-        super().__init__()
-        self._notifications = 0
-
-    def notify_all(self) -> None:
-        self._notifications += 1
-
-    def wait_for(self, predicate: Callable[[], bool], timeout: float) -> bool:
-        if not predicate():
-            seen = self._notifications
-            self.release()
-            try:
-                wait(lambda: self._notifications > seen and predicate(), timeout)
-            finally:
-                self.acquire()
-        return predicate()
 
 
 class Event:
@@ -197,14 +178,7 @@ _STAND_INS = [
     (time.monotonic, monotonic),
     (
         threading,
-        _altered(
-            threading,
-            Thread=Thread,
-            Lock=Lock,
-            Condition=Condition,
-            Event=Event,
-            current_thread=current_thread,
-        ),
+        _altered(threading, Thread=Thread, Lock=Lock, Event=Event, current_thread=current_thread),
     ),
     (queue.SimpleQueue, SimpleQueue),
     (concurrent.futures.Future, Future),

@@ -11,6 +11,9 @@ WORKFLOWS = """
     from pathlib import Path
 
     from django_durable import progress, step, workflow
+    from django_durable.runs import reports
+
+    reports.INTERVAL = 60  # On a busy machine, a step mustn't give up waiting for its progress.
 
     @workflow(name="child")
     def child():
@@ -18,10 +21,13 @@ WORKFLOWS = """
 
     @step
     def render(kind):
-        if kind == "parent" and Path("slow").exists():
-            time.sleep(0.1)
-        progress(kind)
-        if kind == "parent":
+        if kind != "alone":
+            Path("begun").touch()
+        while not Path("begun" if kind == "alone" else "go").exists():
+            time.sleep(0.01)
+        if kind != "silent":
+            progress(kind)
+        if kind != "alone":
             child.enqueue()
         with open("calls", "a") as calls:
             print(kind, file=calls)
@@ -33,16 +39,24 @@ WORKFLOWS = """
         render(kind)
 """
 
-# The worker is still storing the other run's progress when the parent reports its own. By the time it gets to
-# the parent's, the enqueue would have locked the run.
+# Storing the progress of the run "alone" keeps the worker busy until shortly after the gate has opened.
+# Enqueueing a child keeps its parent locked for longer than that.
 SLOW_WRITES = """
-    CREATE FUNCTION pause() RETURNS trigger LANGUAGE plpgsql
-        AS 'BEGIN PERFORM pg_sleep(0.4); RETURN NEW; END';
+    CREATE TABLE gate ();
+    CREATE FUNCTION pause() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+        WHILE TG_TABLE_NAME = 'durable_event' AND NOT EXISTS (TABLE gate) LOOP
+            PERFORM pg_sleep(0.01);
+        END LOOP;
+        PERFORM pg_sleep(TG_ARGV[0]::float8);
+        RETURN NEW;
+    END $$;
     CREATE TRIGGER pause BEFORE INSERT ON durable_event
-        FOR EACH ROW WHEN (NEW.value ~ 'alone') EXECUTE FUNCTION pause();
+        FOR EACH ROW WHEN (NEW.value ~ 'alone') EXECUTE FUNCTION pause(0.4);
     CREATE TRIGGER pause BEFORE INSERT ON durable_workflow_status
-        FOR EACH ROW WHEN (NEW.name = 'child') EXECUTE FUNCTION pause();
+        FOR EACH ROW WHEN (NEW.name = 'child') EXECUTE FUNCTION pause(0.8);
 """
+OPEN_GATE = "INSERT INTO gate DEFAULT VALUES"
+PAUSED_WRITES = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
 
 
 @pytest.mark.parametrize("has_slow_writes", [False, True])
@@ -53,10 +67,15 @@ def test_a_database_restart_does_not_repeat_a_step_that_reported_progress_or_enq
     project.write("calls", "")
     project.manage("migrate")
     if has_slow_writes:
-        project.write("slow", "")
         postgres.query(SLOW_WRITES)
+    else:
+        project.write("go", "")
     project.python("from app.workflows import report\nreport.enqueue('alone')\nreport.enqueue('parent')")
     worker = project.worker("--slots=3")
+    if has_slow_writes:
+        worker.until(lambda: postgres.query(PAUSED_WRITES))
+        project.write("go", "")
+        postgres.query(OPEN_GATE)
 
     def calls():
         return sorted((project.folder / "calls").read_text().split())
@@ -72,3 +91,18 @@ def test_a_database_restart_does_not_repeat_a_step_that_reported_progress_or_enq
     worker.until(lambda: set(statuses()) == {"SUCCESS"})
     assert calls() == ["alone", "parent"]
     assert len(statuses()) == 3
+
+
+def test_an_enqueue_in_a_step_does_not_wait_for_the_progress_of_another_run(project, postgres):
+    project.write("app/workflows.py", WORKFLOWS)
+    project.manage("migrate")
+    postgres.query(SLOW_WRITES)
+    project.python("from app.workflows import report\nreport.enqueue('alone')\nreport.enqueue('silent')")
+    worker = project.worker("--slots=3")
+    worker.until(lambda: postgres.query(PAUSED_WRITES))
+    project.write("go", "")
+
+    worker.until(lambda: postgres.query("SELECT id FROM durable_workflow_status WHERE name = 'child'"))
+    assert "closing its connection" not in worker.output  # That would have ended the other write.
+    postgres.query(OPEN_GATE)
+    project.write("restarted", "")
