@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from contextvars import Context
 
 import pytest
 from django.db import connection
@@ -138,15 +139,18 @@ def test_the_query_count_of_handling_a_message_does_not_grow_with_waiting_asynci
     async def body():
         return await asyncio.gather(*[arecv(f"{number}") for number in range(branches)])
 
+    # Django leaves a context variable behind for each URL resolver and for some changed settings. After
+    # thousands of tests, asgiref would spend minutes on copying them for these calls.
+    context = Context()
     run = body.enqueue()
-    drain()
+    context.run(drain)
     send(run, "first", "0")
-    drain()
+    context.run(drain)
     with CaptureQueriesContext(connection) as sent:
         send(run, "second", "1")
-        drain()
-    assert len(sent) < 100
+        context.run(drain)
+    assert 0 < len(sent) < 100
     for number in range(2, branches):
         send(run, number, f"{number}")
-    drain()
+    context.run(drain)
     assert run.result() == ["first", "second", *range(2, branches)]
