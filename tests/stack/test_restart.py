@@ -13,7 +13,8 @@ WORKFLOWS = """
     from django_durable import progress, step, workflow
     from django_durable.runs import reports
 
-    reports.INTERVAL = 60  # On a busy machine, a step mustn't give up waiting for its progress.
+    if Path("slow").exists():
+        reports.INTERVAL = 60  # On a busy machine, the slow writes could outlast the step's wait for them.
 
     @workflow(name="child")
     def child():
@@ -68,6 +69,7 @@ def test_a_database_restart_does_not_repeat_a_step_that_reported_progress_or_enq
     project.manage("migrate")
     if has_slow_writes:
         postgres.query(SLOW_WRITES)
+        project.write("slow", "")
     else:
         project.write("go", "")
     project.python("from app.workflows import report\nreport.enqueue('alone')\nreport.enqueue('parent')")
@@ -97,6 +99,7 @@ def test_an_enqueue_in_a_step_does_not_wait_for_the_progress_of_another_run(proj
     project.write("app/workflows.py", WORKFLOWS)
     project.manage("migrate")
     postgres.query(SLOW_WRITES)
+    project.write("slow", "")
     project.python("from app.workflows import report\nreport.enqueue('alone')\nreport.enqueue('silent')")
     worker = project.worker("--slots=3")
     worker.until(lambda: postgres.query(PAUSED_WRITES))
