@@ -63,7 +63,7 @@ def _repair(using: str) -> None:
 def _find_declaration(name: str) -> Any:
     """Import the built-in workflow or django.tasks task with this name. Return its declaration, or None."""
     from django_durable.models.workflow import UNDO_WORKFLOW
-    from django_durable.runs.personal import ERASE_WORKFLOW
+    from django_durable.runs.personal_data import ERASE_WORKFLOW
     from django_durable.runs.tasks import uses_tasks
 
     if name == UNDO_WORKFLOW:

@@ -25,7 +25,7 @@ from typing import (
 
 from asgiref.sync import markcoroutinefunction, sync_to_async
 
-from django_durable.core.options import OnDuplicate, Options, Way, list_options
+from django_durable.core.options import CreatedVia, OnDuplicate, Options, list_options
 from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import mark_alters_data
 from django_durable.exceptions import InvalidOption
@@ -713,7 +713,7 @@ def workflow(
     """
     check_option_names("workflow", unknown, WORKFLOW_OPTIONS)
     given = locals()
-    options = Options(**{each: given[each] for each in list_options(Way.DECORATOR)})
+    options = Options(**{each: given[each] for each in list_options(CreatedVia.DECORATOR)})
     retries = RetryPolicy(max_attempts=max_attempts, backoff=backoff, retry_on=retry_on)
 
     declare = functools.partial(

@@ -22,7 +22,7 @@ from django_durable.models.about import is_about
 from django_durable.payloads.row_keys import build_key, build_row_keys, expand_row_keys, parse_row_key
 from django_durable.related import cancels_runs
 from django_durable.runs import deleted_rows
-from django_durable.runs.personal import ERASE_WORKFLOW, Kept, PersonalRuns, find_holders, find_row
+from django_durable.runs.personal_data import ERASE_WORKFLOW, KeepReason, RunsToErase, find_holders, find_row
 from django_durable.workflows.calls.handle import AnyRun, Handle, get_addresses
 from django_durable.workflows.runtime.context import check_outside_workflow, workflow_id
 
@@ -79,8 +79,8 @@ def erase(
     with transaction.atomic(routing.for_enqueue(queue)), transaction.atomic(using):
         if using in routing.aliases():
             _cancel(keys, ids, caller, using)
-        holders = {} if row is None else _delete_unless_held(row, keys, ids, caller)
-        kept = holders | dict.fromkeys(ids, Kept.UNFINISHED.value)
+        holders = {} if row is None else _delete_unless_needed(row, keys, ids, caller)
+        kept = holders | dict.fromkeys(ids, KeepReason.UNFINISHED.value)
         report = Progress(erased=0, kept=kept, row_deleted=not holders)
         job = erase_runs.using(queue=queue) if queue else erase_runs
         return job.enqueue(keys, caller, report)
@@ -123,10 +123,14 @@ def _sweep(keys: list[str], caller: str | None, report: Progress) -> tuple[Progr
 def _sweep_once(keys: list[str], caller: str | None, report: Progress) -> tuple[Progress, list[str]]:
     ids, erased, unfinished = _list_pending(report["kept"]), report["erased"], []
     row = None if report["row_deleted"] else find_row(keys[0])
-    holders = {} if row is None else _delete_unless_held(row, keys, ids, caller)
+    holders = {} if row is None else _delete_unless_needed(row, keys, ids, caller)
     ids += _list_pending(holders)
-    kept = {run: reason for run, reason in holders.items() if reason == Kept.HOLDER}
-    kept |= {run: reason for run, reason in report["kept"].items() if reason in (Kept.SHARED, Kept.READER)}
+    kept = {run: reason for run, reason in holders.items() if reason == KeepReason.HOLDER}
+    kept |= {
+        run: reason
+        for run, reason in report["kept"].items()
+        if reason in (KeepReason.SHARED, KeepReason.READER)
+    }
     for using in routing.aliases():
         _cancel(keys, ids, caller, using)
         found, count = run_in_transaction(partial(_erase_in, keys, ids, caller, using), using)
@@ -140,8 +144,8 @@ def _sweep_once(keys: list[str], caller: str | None, report: Progress) -> tuple[
 
 def _erase_in(
     keys: Sequence[str], ids: Collection[str], caller: str | None, using: str
-) -> tuple[PersonalRuns, int]:
-    found = PersonalRuns(keys, ids, caller, using)
+) -> tuple[RunsToErase, int]:
+    found = RunsToErase(keys, ids, caller, using)
     return found, found.erase()
 
 
@@ -151,7 +155,11 @@ def _is_complete(report: Progress) -> bool:
 
 def _list_pending(reasons: dict[str, str]) -> list[str]:
     """Return the ids of the runs that `erase()` still has to delete, omitting those of other people."""
-    return [run for run, reason in reasons.items() if reason not in (Kept.SHARED, Kept.READER, Kept.HOLDER)]
+    return [
+        run
+        for run, reason in reasons.items()
+        if reason not in (KeepReason.SHARED, KeepReason.READER, KeepReason.HOLDER)
+    ]
 
 
 def _find_unfinished(ids: Collection[str], using: str) -> list[str]:
@@ -161,11 +169,11 @@ def _find_unfinished(ids: Collection[str], using: str) -> list[str]:
 
 
 def _cancel(keys: Sequence[str], ids: Collection[str], caller: str | None, using: str) -> None:
-    found = PersonalRuns(keys, ids, caller, using)
+    found = RunsToErase(keys, ids, caller, using)
     deleted_rows.cancel_runs(models.Q(pk__in=found.runs.keys() - found.spared), REASON, using, caller)
 
 
-def _delete_unless_held(
+def _delete_unless_needed(
     row: models.Model, keys: Sequence[str], ids: Collection[str], caller: str | None
 ) -> dict[str, str]:
     """Delete the person's row unless runs still need it. Return those runs as {run id: reason}."""
@@ -178,18 +186,18 @@ def _delete_unless_held(
     for using in routing.aliases():
         holders, for_undo = find_holders(set(expand_row_keys(cascade)), using)
         about = WorkflowStatus.objects.using(using).filter(is_about(cascade), pk__in=holders)
-        found = PersonalRuns(keys, [*ids, *about.values_list("pk", flat=True)], caller, using)
+        found = RunsToErase(keys, [*ids, *about.values_list("pk", flat=True)], caller, using)
         by_key = found.find_key_holders(pks) - {caller}
         own = found.runs.keys() - found.spared
         # The caller has asked for the delete, and may be waiting for it.
-        kept |= dict.fromkeys((holders | by_key) - own - {caller}, Kept.HOLDER.value)
-        kept |= dict.fromkeys((for_undo | by_key) & own, Kept.UNFINISHED.value)
+        kept |= dict.fromkeys((holders | by_key) - own - {caller}, KeepReason.HOLDER.value)
+        kept |= dict.fromkeys((for_undo | by_key) & own, KeepReason.UNFINISHED.value)
     if not kept:
         # The delete may cascade to other rows, whose runs are cancelled by the same rules.
         cancelling = [build_key(model, pk, database) for model, pk in rows if cancels_runs(model)]
         with (
             transaction.atomic(database),
-            deleted_rows.sparing(lambda runs, using: PersonalRuns(keys, [*ids, *runs], caller, using).spared),
+            deleted_rows.sparing(lambda runs, using: RunsToErase(keys, [*ids, *runs], caller, using).spared),
         ):
             row.delete()
             if cancelling and find_row(keys[0]) is None:  # With DB_CASCADE, Django has sent no signals.

@@ -39,7 +39,7 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.core.task_logs import TASK_LOGGERS, RepeatedTaskLines
-from django_durable.database.kept import close_all
+from django_durable.database.reuse import close_all
 from django_durable.exceptions import WorkflowFailed
 from django_durable.exceptions.messages import CONTROLS, escape_controls, escape_controls_in_json
 from django_durable.exceptions.tracebacks import (

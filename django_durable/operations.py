@@ -25,7 +25,7 @@ from django_durable.core.options import Options
 from django_durable.core.states import LABELS, PARKED, Status
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing
-from django_durable.database.kept import has_tenants
+from django_durable.database.reuse import has_tenants
 from django_durable.models import WorkflowStatus
 from django_durable.registry import workflows
 from django_durable.runs import commands, enqueue

@@ -13,7 +13,7 @@ from typing import Any, ClassVar, Final, Literal, NamedTuple
 
 from django_durable import discovery
 from django_durable.core.adapters import Adapter, adapters
-from django_durable.core.options import NAMES, Options, Way, list_options
+from django_durable.core.options import NAMES, CreatedVia, Options, list_options
 from django_durable.core.retry import RetryPolicy
 from django_durable.core.run import Run
 from django_durable.core.validators import (
@@ -454,7 +454,7 @@ class WorkflowDeclaration:
         """Return `options` with the decorator's `about` and `keep` added, for `enqueue_by_name()`."""
         own = find_row_keys(self.about, self.arguments(args, kwargs)) if self.about else ()
         about = (*own, *build_row_keys(options.about))
-        missing = [name for name in list_options(Way.BY_NAME) if getattr(options, name) is None]
+        missing = [name for name in list_options(CreatedVia.BY_NAME) if getattr(options, name) is None]
         return options.changed(about=about or None, **{name: getattr(self.options, name) for name in missing})
 
     def depends_on_arguments(self, options: Options) -> bool:

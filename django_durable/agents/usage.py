@@ -140,4 +140,4 @@ class ProviderLimit(AbstractConcurrencyLimiter):
         await await_in_place(self.provider, 1, step_context().name, unlimited)
 
     def release(self) -> None:
-        """Do nothing. A rate limit counts requests as they start, so there is no slot to give back."""
+        """Do nothing. A rate limit counts requests as they start, so there is nothing to give back."""

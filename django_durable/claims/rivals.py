@@ -17,9 +17,9 @@ from django_durable.core.run import Run
 from django_durable.database.statements import Rows, plain_array, text_array
 from django_durable.planner.cursors import Arrival
 
-# Rivals may keep a key idle for PATIENCE seconds in each PERIOD. That covers the default polling interval.
-PATIENCE = 1.25
-PERIOD = 10 * PATIENCE
+# Rivals may keep a key idle for MAX_IDLE seconds in each PERIOD. That covers the default polling interval.
+MAX_IDLE = 1.25
+PERIOD = 10 * MAX_IDLE
 MAX_KEYS = 20_000
 
 
@@ -74,7 +74,7 @@ class Rivals:
         """Reset the state at the start of a claim."""
         now = time.monotonic()
         # After a long gap, this worker had other things to do, and the key may have been in use.
-        seconds = min(now - self._claimed_at, PATIENCE / 5)
+        seconds = min(now - self._claimed_at, MAX_IDLE / 5)
         # Note how long the previous claim's reservations lasted, in case they turn out to be unused.
         self._charges = {key: Charge(rivals, seconds) for key, rivals in self._favored.items()}
         self._allowances = {name: each for name, each in self._allowances.items() if each.ends_at > now}
@@ -143,5 +143,5 @@ class Rivals:
             self._passed_over[key] = set(first.values())
 
     def _get_allowance(self, key: str, queue: str, rank: int) -> Allowance:
-        unused = Allowance(PATIENCE, self._claimed_at + PERIOD)
+        unused = Allowance(MAX_IDLE, self._claimed_at + PERIOD)
         return self._allowances.setdefault((key, queue, rank), unused)

@@ -9,18 +9,18 @@ from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.retry import Backoff
 from django_durable.database import clock
 from django_durable.database.connections import discard_connection, discard_if_lost
-from django_durable.database.kept import (
-    close_spare_connections,
-    discard_unusable_transactions,
-    expire_set_up,
-    reset_connections,
-)
 from django_durable.database.locks import retry_while_locked
 from django_durable.database.retry import (
     OUTAGE_BACKOFF,
     is_in_transaction,
     is_transient,
     transaction,
+)
+from django_durable.database.reuse import (
+    close_spare_connections,
+    discard_unusable_transactions,
+    expire_set_up,
+    reset_connections,
 )
 from django_durable.database.statements import fetch, text_array
 from django_durable.database.tenants import bind_request_tenants

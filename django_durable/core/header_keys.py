@@ -47,7 +47,7 @@ LOST_ROWS_HEADER = "lost_rows"  # written by `workflows.lost_rows`: the argument
 INTERRUPTIONS_HEADER = "interruptions"
 # Written by a worker that is stopping or has been through an outage: the ids of the workers whose loss
 # doesn't count toward early quarantine
-EXCUSED_HEADER = "excused"
+EXEMPT_CRASHES_HEADER = "excused"
 # Written by a step that must not be repeated, just before its code starts: which step it is. It is removed
 # when an operator restarts the run.
 BEGUN_HEADER = "begun"

@@ -39,7 +39,7 @@ OnConflict = Literal["return_existing", "reject"]
 Check = Callable[[str, Any], Any]  # takes the option's name and a value, and returns the value to use
 
 
-class Way(Flag):
+class CreatedVia(Flag):
     """The ways in which a run can be created, such as by `enqueue()` or by a schedule.
 
     Each field of `Options` uses these flags to declare where that option is supported.
@@ -54,7 +54,7 @@ class Way(Flag):
     AGAIN = auto()  # "Run again with edited arguments" in the admin
 
 
-EVERY_WAY = ~Way(0)
+EVERYWHERE = ~CreatedVia(0)
 
 
 class Storage(Enum):
@@ -67,11 +67,13 @@ class Storage(Enum):
 class Declaration(NamedTuple):
     check: Check | None
     storage: Storage
-    ways: Way  # where the option is supported; elsewhere it is rejected or doesn't apply
+    supported: CreatedVia  # where the option is supported; elsewhere it is rejected or doesn't apply
 
 
-def _option(check: Check | None, storage: Storage, ways: Way = EVERY_WAY, **default: Any) -> Any:
-    return field(metadata={Declaration: Declaration(check, storage, ways)}, **(default or {"default": None}))
+def _option(check: Check | None, storage: Storage, supported: CreatedVia = EVERYWHERE, **default: Any) -> Any:
+    return field(
+        metadata={Declaration: Declaration(check, storage, supported)}, **(default or {"default": None})
+    )
 
 
 def _identifier(kind: str) -> Check:
@@ -117,44 +119,59 @@ class Options:
     """The options of `Workflow.using()` as an object, which you can pass to `enqueue_by_name()`."""
 
     # None means the default of the workflow function or the queue.
-    id: str | None = _option(_identifier("run id"), Storage.COLUMN, Way.ENQUEUE)
-    queue: str | None = _option(_identifier("queue name"), Storage.COLUMN, ~Way.BY_NAME)
-    priority: int | None = _option(lambda name, value: check_priority(value), Storage.COLUMN, ~Way.BY_NAME)
-    partition_key: str | None = _option(check_identifier, Storage.COLUMN, ~Way.BY_NAME)
-    limit_key: str | None = _option(check_identifier, Storage.COLUMN, ~Way.BY_NAME)
-    deduplication_id: str | None = _option(check_identifier, Storage.COLUMN, Way.ENQUEUE | Way.SCHEDULE)
-    delay: timedelta | float | None = _option(check_duration, Storage.DERIVED, Way.ENQUEUE)
-    run_at: datetime | None = _option(_check_time, Storage.DERIVED, Way.ENQUEUE | Way.TASK)
+    id: str | None = _option(_identifier("run id"), Storage.COLUMN, CreatedVia.ENQUEUE)
+    queue: str | None = _option(_identifier("queue name"), Storage.COLUMN, ~CreatedVia.BY_NAME)
+    priority: int | None = _option(
+        lambda name, value: check_priority(value), Storage.COLUMN, ~CreatedVia.BY_NAME
+    )
+    partition_key: str | None = _option(check_identifier, Storage.COLUMN, ~CreatedVia.BY_NAME)
+    limit_key: str | None = _option(check_identifier, Storage.COLUMN, ~CreatedVia.BY_NAME)
+    deduplication_id: str | None = _option(
+        check_identifier, Storage.COLUMN, CreatedVia.ENQUEUE | CreatedVia.SCHEDULE
+    )
+    delay: timedelta | float | None = _option(check_duration, Storage.DERIVED, CreatedVia.ENQUEUE)
+    run_at: datetime | None = _option(_check_time, Storage.DERIVED, CreatedVia.ENQUEUE | CreatedVia.TASK)
     expires_in: timedelta | float | None = _option(
-        check_duration, Storage.DERIVED, Way.ENQUEUE | Way.SCHEDULE | Way.TASK
+        check_duration, Storage.DERIVED, CreatedVia.ENQUEUE | CreatedVia.SCHEDULE | CreatedVia.TASK
     )
-    expires_at: datetime | None = _option(_check_time, Storage.COLUMN, Way.ENQUEUE)
+    expires_at: datetime | None = _option(_check_time, Storage.COLUMN, CreatedVia.ENQUEUE)
     timeout: timedelta | float | None = _option(
-        partial(check_duration, positive=True), Storage.COLUMN, ~Way.BY_NAME
+        partial(check_duration, positive=True), Storage.COLUMN, ~CreatedVia.BY_NAME
     )
-    deadline: datetime | None = _option(_check_time, Storage.COLUMN, Way.ENQUEUE)
+    deadline: datetime | None = _option(_check_time, Storage.COLUMN, CreatedVia.ENQUEUE)
     max_attempts: int | None = _option(
-        lambda name, value: check_integer(name, value, 1, MAX_ATTEMPTS), Storage.COLUMN, ~Way.BY_NAME
+        lambda name, value: check_integer(name, value, 1, MAX_ATTEMPTS), Storage.COLUMN, ~CreatedVia.BY_NAME
     )
-    app_version: str | None = _option(_identifier("app version"), Storage.COLUMN, Way.ENQUEUE | Way.AGAIN)
+    app_version: str | None = _option(
+        _identifier("app version"), Storage.COLUMN, CreatedVia.ENQUEUE | CreatedVia.AGAIN
+    )
     attributes: Mapping[str, Any] = _option(
-        _check_attributes, Storage.COLUMN, Way.ENQUEUE | Way.SCHEDULE | Way.AGAIN, default_factory=dict
+        _check_attributes,
+        Storage.COLUMN,
+        CreatedVia.ENQUEUE | CreatedVia.SCHEDULE | CreatedVia.AGAIN,
+        default_factory=dict,
     )
     on_conflict: OnConflict = _option(
-        partial(_check_choice, get_args(OnConflict)), Storage.NOWHERE, Way.ENQUEUE, default="return_existing"
+        partial(_check_choice, get_args(OnConflict)),
+        Storage.NOWHERE,
+        CreatedVia.ENQUEUE,
+        default="return_existing",
     )
     on_duplicate: OnDuplicate = _option(
         partial(_check_choice, get_args(OnDuplicate)),
         Storage.DERIVED,
-        Way.ENQUEUE | Way.TASK | Way.AGAIN,
+        CreatedVia.ENQUEUE | CreatedVia.TASK | CreatedVia.AGAIN,
         default="reject",
     )
     ordered: bool = _option(
-        check_boolean, Storage.DERIVED, Way.ENQUEUE | Way.DECORATOR | Way.AGAIN, default=False
+        check_boolean,
+        Storage.DERIVED,
+        CreatedVia.ENQUEUE | CreatedVia.DECORATOR | CreatedVia.AGAIN,
+        default=False,
     )
     keep: timedelta | float | None = _option(_check_keep, Storage.HEADER)
     # The rows that the run is about, which `payloads.row_keys` checks. In a decorator, it names parameters.
-    about: Any = _option(None, Storage.DERIVED, Way.ENQUEUE | Way.TASK | Way.AGAIN)
+    about: Any = _option(None, Storage.DERIVED, CreatedVia.ENQUEUE | CreatedVia.TASK | CreatedVia.AGAIN)
     # Whether the run inherits its parent's deadline. Passing timeout=None turns this off.
     inherits_deadline: bool = True
 
@@ -217,13 +234,15 @@ _CHECKS = [
 
 
 @cache
-def list_options(way: Way, storage: Storage | None = None) -> tuple[str, ...]:
+def list_options(via: CreatedVia, storage: Storage | None = None) -> tuple[str, ...]:
     """Return the names of the options that a run accepts when it is created in this way, as by a schedule.
 
     With `storage`, return only the options that are stored there, for example in a column.
     """
     return tuple(
-        name for name, each in DECLARATIONS.items() if way in each.ways and storage in (None, each.storage)
+        name
+        for name, each in DECLARATIONS.items()
+        if via in each.supported and storage in (None, each.storage)
     )
 
 

@@ -43,7 +43,7 @@ EARLIER_CALLS = "durable.earlier_calls"  # what a retried task has set aside, un
 
 # Prefixes
 PATCH = "durable.patch:"  # followed by the name of the patch
-CURSOR = "durable.batches:"  # the cursor of in_batches(), followed by the name of its step
+BATCH_POSITION = "durable.batches:"  # the position of in_batches(), followed by the name of its step
 
 
 def build_record_name(call: str) -> str:

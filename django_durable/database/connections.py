@@ -41,7 +41,7 @@ def try_connecting(using: str, timeout: float | None = None) -> None:
     if pool is not None:
         raw = pool.connection_class.connect(**params)
     else:
-        # Bypass the wrapper that `kept.py` sets on the instance, which waits for a free connection.
+        # Bypass the wrapper that `reuse.py` sets on the instance, which waits for a free connection.
         raw = type(connection).get_new_connection(connection, params)
     raw.close()
 

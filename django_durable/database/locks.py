@@ -1,7 +1,7 @@
 """Keeps a worker from stalling on rows that the application's transactions have locked.
 
 The worker's SQL either skips a locked row, or times out quickly and is retried later. Meanwhile, the blocked
-run *steps aside*: it closes its connections and lets another run use its worker slot. It can't do that while
+run closes its connections and lets another run use its worker slot. It can't do that while
 it needs a connection, as in an atomic step. `worker.pool.threads.ThreadSlot` has all the rules.
 """
 
@@ -24,17 +24,17 @@ from django_durable.database.errors import ErrorKind, classify_error, is_own_tim
 
 R = TypeVar("R")
 
-PATIENCE = 0.1  # seconds. Workers release locks sooner, so a longer lock must be the application's.
+SHORT_LOCK = 0.1  # seconds. Workers release locks sooner, so a longer lock must be the application's.
 LONG_LOCK = 2.0  # seconds after which a lock is logged
 MAX_BLOCKED = 1000  # How many runs of a worker may wait without a slot. Each may need a thread.
-BACKOFF = Backoff(PATIENCE, 2.0, jitter=0.5)
+BACKOFF = Backoff(SHORT_LOCK, 2.0, jitter=0.5)
 TABLES = ("durable_workflow_status", "durable_schedule", "durable_limit", "durable_limit_hold")
 WAITING = "%s is waiting for a row that is locked by an open transaction%s. It will continue when that ends."
 
 logger = logging.getLogger("django_durable.worker")
 
 
-class Reason(Enum):
+class WaitKind(Enum):
     """What a run waits for when it gives up its slot."""
 
     LOCK = "lock"
@@ -82,7 +82,7 @@ _local = threading.local()
 _reports: dict[tuple[str, str], tuple[float, str | None]] = {}  # the time of the last check, and the holder
 
 
-def set_slot_factory(factory: Callable[[Reason, bool], Slot]) -> None:
+def set_slot_factory(factory: Callable[[WaitKind, bool], Slot]) -> None:
     """Let this thread give up its slot while it waits. `factory` gets the arguments of `create_slot()`."""
     _local.slot_factory = factory
 
@@ -91,15 +91,15 @@ def _has_slot() -> bool:
     return hasattr(_local, "slot_factory")
 
 
-def create_slot(reason: Reason, *, keeps_process: bool = False) -> Slot:
+def create_slot(kind: WaitKind, *, keeps_process: bool = False) -> Slot:
     """Return this thread's `Slot` for one wait. `keeps_process` says that the run waits in a task process."""
-    return _local.slot_factory(reason, keeps_process) if _has_slot() else Slot()
+    return _local.slot_factory(kind, keeps_process) if _has_slot() else Slot()
 
 
 @contextmanager
-def step_aside() -> Iterator[None]:
+def without_slot() -> Iterator[None]:
     """Free this thread's worker slot for another run, if possible, while the block waits for a lock."""
-    slot = create_slot(Reason.LOCK)
+    slot = create_slot(WaitKind.LOCK)
     try:
         slot.leave()
         yield
@@ -113,21 +113,21 @@ def short_lock_waits(using: str | None) -> Iterator[None]:
 
     Passing None restores the usual timeout. The project's own queries are never affected.
     """
-    token = statements.impatient_on.set(using)
+    token = statements.short_lock_waits_on.set(using)
     try:
         yield
     finally:
-        statements.impatient_on.reset(token)
+        statements.short_lock_waits_on.reset(token)
 
 
 def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], bool]) -> None:
     """Wait for a database write to finish, freeing this thread's worker slot if a lock blocks the write."""
-    is_done = wait(PATIENCE)  # Like Event.wait(), this takes a timeout in seconds.
+    is_done = wait(SHORT_LOCK)  # Like Event.wait(), this takes a timeout in seconds.
     while not is_done and not is_blocked():
-        is_done = wait(PATIENCE)
+        is_done = wait(SHORT_LOCK)
     if is_done:
         return
-    with step_aside():
+    with without_slot():
         while not is_done:
             is_done = wait(LONG_LOCK)
 
@@ -149,9 +149,9 @@ def retry_while_locked(
                 raise
         if time.monotonic() - began > LONG_LOCK:
             report_lock("Run", run_id, using)
-        # Each attempt takes a slot for PATIENCE. However many runs wait, leave half the time to others.
-        share = 2 * PATIENCE * create_slot(Reason.LOCK).waiting_per_slot
-        with step_aside():
+        # Each attempt takes a slot for SHORT_LOCK. However many runs wait, leave half the time to others.
+        share = 2 * SHORT_LOCK * create_slot(WaitKind.LOCK).waiting_per_slot
+        with without_slot():
             time.sleep(BACKOFF.delay(failures) + share)
         check()  # This may raise an exception to stop retrying.
     raise AssertionError("unreachable")
@@ -190,13 +190,13 @@ def report_lock(kind: str, name: str | None, using: str, *, is_certain: bool = T
     if not is_certain:
         holders = [holder for holder in holders or () if holder.blocks_a_session]
     if holders is None:
-        culprit = f"minute {now // 60}"  # The role may not see transactions, so log once a minute.
+        blocker = f"minute {now // 60}"  # The role may not see transactions, so log once a minute.
     elif holders:
-        culprit = holders[0].transaction
+        blocker = holders[0].transaction
     else:
         return
-    if culprit != logged:
-        _reports[using, kind] = now, culprit
+    if blocker != logged:
+        _reports[using, kind] = now, blocker
         subject = kind if name is None else f"{kind} {name!r}"
         extra = {"event": "row_locked", "database": using, "pids": [holder.pid for holder in holders or ()]}
         logger.warning(WAITING, subject, describe_holders(holders), extra=extra)

@@ -34,9 +34,9 @@ from django_durable.database.errors import (
     is_pool_error,
     is_unavailable,
 )
-from django_durable.database.kept import keeps_connections, wait_for_two_connections
 from django_durable.database.losses import forget_losses, has_lost_connection, is_disrupted_since, is_stale
 from django_durable.database.prepared import MISSING
+from django_durable.database.reuse import reuses_connections, wait_for_two_connections
 from django_durable.database.shortages import probe_for_outage, requesting_connection
 from django_durable.exceptions.causes import walk_causes
 from django_durable.exceptions.messages import excerpt
@@ -328,5 +328,5 @@ def check_login(error: BaseException, using: str) -> None:
 
 def _raise_if_locked_out(using: str) -> None:
     lockout = logins.get_lockout(using)
-    if lockout is not None and keeps_connections():
+    if lockout is not None and reuses_connections():
         raise logins.LockedOut(using, lockout)

@@ -19,7 +19,7 @@ from django.db import DEFAULT_DB_ALIAS, connections
 from django_durable import compat
 from django_durable.database import sql
 from django_durable.database.connections import get_driver_connection
-from django_durable.database.kept import expire_set_up
+from django_durable.database.reuse import expire_set_up
 from django_durable.database.sessions import as_string
 from django_durable.exceptions import TenantNotFound
 

@@ -100,11 +100,11 @@ class ConnectionWait(ExitStack):
     Call `check()` after each failed attempt to connect.
     """
 
-    def __init__(self, using: str, guard: WaitGuard, lend_connections: Callable[[], None]) -> None:
+    def __init__(self, using: str, guard: WaitGuard, release_wanted_connections: Callable[[], None]) -> None:
         super().__init__()
         self.began = time.monotonic()
         self.using = using
-        self._lend_connections = lend_connections
+        self._release_connections = release_wanted_connections
         self._guard = guard
         self._check: Callable[[], None] | None = None
         self._is_logged = False
@@ -118,7 +118,7 @@ class ConnectionWait(ExitStack):
             self._is_logged = True
             extra = {"event": "connection_wait", "database": self.using}
             logger.warning(SHORTAGE, self.using, reason, extra=extra)
-        self._lend_connections()  # This thread's other databases may share the limit.
+        self._release_connections()  # This thread's other databases may share the limit.
         close_orphaned_connections()
         self._check()  # This raises an exception if the waiting run has to stop.
 

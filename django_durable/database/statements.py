@@ -24,8 +24,8 @@ from django_durable import compat
 from django_durable.database import sql
 from django_durable.database.connections import discard_connection
 from django_durable.database.errors import mark_own_error, note_hang_up
-from django_durable.database.kept import own_statements
 from django_durable.database.prepared import IDLE, PreparedStatements, get_plans
+from django_durable.database.reuse import own_statements
 from django_durable.database.sql import PlannerSetting
 
 Statement = tuple[str, Mapping[str, Any]]  # the name of a statement, and its parameters
@@ -39,7 +39,7 @@ CHARACTERS_PER_STATEMENT = 4 * 1024 * 1024
 LAST_LETTER = "\u9fa5"
 
 # The database on which statements give up on locks quickly. See `locks.short_lock_waits`.
-impatient_on: ContextVar[str | None] = ContextVar("durable_impatient_on", default=None)
+short_lock_waits_on: ContextVar[str | None] = ContextVar("durable_impatient_on", default=None)
 _raw_transaction: ContextVar[_RawTransaction | None] = ContextVar("durable_raw_transaction", default=None)
 
 
@@ -162,7 +162,9 @@ def send(statements: Sequence[Statement], using: str) -> list[StatementResult]:
         if own is not None and own.using == using:
             script = own.add_settings(statements, has_begun=_has_begun(connection))
         else:
-            script = _add_settings(statements, is_open=is_open, is_impatient=impatient_on.get() == using)
+            script = _add_settings(
+                statements, is_open=is_open, is_impatient=short_lock_waits_on.get() == using
+            )
         try:
             if _can_join_statements(connection):
                 return _send_joined(script, get_plans(connection), cursor)

@@ -25,7 +25,7 @@ from django.dispatch import receiver
 
 from django_durable import compat
 from django_durable.database.connections import replace_connection_object
-from django_durable.database.kept import has_tenants
+from django_durable.database.reuse import has_tenants
 from django_durable.database.schemas import guard_queries, is_public
 from django_durable.payloads.model_references import is_in_run
 

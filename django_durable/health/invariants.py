@@ -19,7 +19,7 @@ INVARIANTS = {
     "hole": "runs have recorded a step although the record of an earlier step is missing",
     "lost_message": "runs have received a message without recording it",
     "exceeded_limit": "more runs are in flight than their limit allows",
-    "wrong_slot": "runs hold a slot in a limit without being in flight, or execute without one",
+    "wrong_slot": "runs count toward a limit without being in flight, or execute without counting",
     "lost_turn": "runs are waiting for a turn that nothing will give them",
     "wrong_turn": "runs are under way without their turn, or hold a turn although they have stopped",
     "missing_run": "steps, messages, events or streams belong to runs that do not exist",
@@ -54,7 +54,7 @@ def parameters() -> dict[str, Any]:
     """Return the parameters of the SQL queries that look for runs which violate an invariant."""
     return {
         "most": MAX_NAMED,
-        "patience": settings().lease * LEASES_TO_RECOVER,
+        "grace": settings().lease * LEASES_TO_RECOVER,
         "sync_workflows": [
             name for each in workflows if not each.is_async for name in (each.name, *each.aliases)
         ],

@@ -41,7 +41,7 @@ from django_durable.health.invariants import unrecovered_runs, violations
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.models.executor import OBSTACLES, STUCK_RUNS
 from django_durable.models.pause import WorkflowPause, list_paused_names, read_pauses
-from django_durable.models.queue import HELD_UNTIL
+from django_durable.models.queue import AWAITING_TURN
 from django_durable.models.repair import find_lagging_sequences, list_worker_databases
 from django_durable.models.schedule import Schedule
 from django_durable.runs.reasons.causes import PAUSES, AbleWorkers, Cause, Reason
@@ -124,7 +124,7 @@ class Survey:
         # Work that is overdue by more than this counts as an outage.
         self.max_age = timedelta.max if max_age is None else max_age
         self.deep = deep
-        self._patience = min(OVERDUE, self.max_age)
+        self._grace = min(OVERDUE, self.max_age)
 
     @cached_property
     def workers(self) -> AbleWorkers:
@@ -291,9 +291,7 @@ class Survey:
         """Report runs that are due but haven't been picked up, unless `_examine()` gives the cause."""
         params = {"most": self.most, "paused": list_paused_names(self._pauses) or None}
         rows = statements.fetch("select_overdue_runs", params, self.using)
-        late = [
-            row for row in heapq.nlargest(MAX_EXPLAINED, rows, key=itemgetter(2)) if row[2] > self._patience
-        ]
+        late = [row for row in heapq.nlargest(MAX_EXPLAINED, rows, key=itemgetter(2)) if row[2] > self._grace]
         reasons = reasons_in_brief([run for _queue, run, *_rest in late], self.using, self.workers)
         examined = {queue.name for queue in self._busy_queues}
         for queue, run, overdue, is_suspended in late:
@@ -316,7 +314,7 @@ class Survey:
         unfinished = self._runs.filter(status__in=sorted(ACTIVE))
         unstarted = self._runs.filter(status__in=[Status.DELAYED, Status.ENQUEUED])
         for column, runs in (("deadline", unfinished), ("expires_at", unstarted)):
-            since = Now() - self._patience  # A run can be enqueued with a time that is already in the past.
+            since = Now() - self._grace  # A run can be enqueued with a time that is already in the past.
             late = runs.filter(**{f"{column}__lt": since}, created_at__lt=since).order_by(column)
             for run, overdue in late.values_list("pk", Now() - Greatest(column, "created_at"))[:1]:
                 text = _("Run '%(id)s' should have timed out %(time)s ago.")
@@ -330,10 +328,10 @@ class Survey:
             text = _("Schedule '%(name)s' cannot start its runs.") % {"name": row.name}
             todo = _("correct the schedule, or pause it.")
             yield Problem("schedule", Severity.STUCK, text, todo, schedule=row.name)
-        due = schedules.filter(Q(next_at__lt=Now() - self._patience) | Q(next_at=None), problem=None)
+        due = schedules.filter(Q(next_at__lt=Now() - self._grace) | Q(next_at=None), problem=None)
         late = [(_measure_overdue(row), row.name) for row in filter(is_in_code, due.annotate(now=Now()))]
         for overdue, name in heapq.nlargest(MAX_EXPLAINED, late):
-            if overdue > self._patience:
+            if overdue > self._grace:
                 text = _("Schedule '%(name)s' is overdue by %(time)s.")
                 text %= {"name": name, "time": in_whole_units(overdue)}
                 severity = self._escalate(Severity.STUCK, overdue)
@@ -343,7 +341,7 @@ class Survey:
         workers = self._troubled_workers
         stuck = [(seconds * SECOND, run, worker) for worker in workers for run, seconds in worker.stuck_runs]
         for late, run, worker in heapq.nlargest(MAX_EXPLAINED, stuck, key=itemgetter(0)):
-            if late > self._patience:
+            if late > self._grace:
                 text = _(
                     "Run '%(id)s' should have stopped %(time)s ago, but its code still runs on %(worker)s."
                 )
@@ -360,8 +358,8 @@ class Survey:
                 ]
                 late, run = max(waits, default=(timedelta(0), ""))
                 # A worker reports a rejected login only after it has waited for a lease.
-                patience = timedelta(0) if obstacle is Obstacle.LOGIN else self._patience
-                if late > patience:
+                grace = timedelta(0) if obstacle is Obstacle.LOGIN else self._grace
+                if late > grace:
                     text, todo = _describe_obstacle(obstacle)
                     text %= {"id": run, "time": in_whole_units(late), "worker": worker}
                     severity = self._escalate(Severity.STUCK, late)
@@ -453,7 +451,7 @@ class Survey:
         if not self.deep:
             return
         is_asleep = Q(status=Status.WAITING, wake_at__gt=Now())
-        is_delayed = Q(status=Status.DELAYED, delay_until__gt=Now()) & ~Q(delay_until=HELD_UNTIL)
+        is_delayed = Q(status=Status.DELAYED, delay_until__gt=Now()) & ~Q(delay_until=AWAITING_TURN)
         runs = self._runs.filter(is_asleep | is_delayed, updated_at__gt=Now() + OVERDUE)
         for run, ahead in runs.values_list("pk", F("updated_at") - Now())[:MAX_EXPLAINED]:
             delay = in_whole_units(ahead)

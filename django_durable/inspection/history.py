@@ -25,8 +25,8 @@ from django.utils.translation import gettext_lazy
 from django_durable.conf import settings
 from django_durable.core.header_keys import RESTARTED_AT_HEADER
 from django_durable.core.record_names import (
+    BATCH_POSITION,
     CLOSE_STREAM,
-    CURSOR,
     ENQUEUE_MANY,
     GET_EVENT,
     GIVEN_UP,
@@ -50,7 +50,7 @@ from django_durable.models import Executor, Message
 from django_durable.models.history import Event, StepOutput
 from django_durable.payloads.serializer import convert_to_json
 from django_durable.runs.begun_steps import FIRST_ATTEMPT_MARK
-from django_durable.runs.checkpoints import Cursor
+from django_durable.runs.checkpoints import BatchPosition
 from django_durable.runs.reasons.waiting import has_missed_heartbeats
 from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.replay import legacy, numbering
@@ -258,7 +258,7 @@ class History:
                     self._add_unfinished_step(record)
             elif record.name == SLEEP:
                 self._add_sleep(record)
-            elif record.name.startswith(CURSOR):
+            elif record.name.startswith(BATCH_POSITION):
                 self._add_batches(record)
             elif record.name in WAITS:
                 call = self._build_wait(record, by_number.get(record.step + 1))
@@ -353,12 +353,12 @@ class History:
             self._add_back_off(first_begin, retries, min(retries.until or self.end, record.started_at))
         return call
 
-    def _add_batches(self, cursor: Record) -> None:
+    def _add_batches(self, position: Record) -> None:
         """Add an in_batches() loop to `self.calls`, given the record of its progress."""
-        begin, end = self._find_first_attempt(cursor), cursor.completed_at
-        call = RunCall(number=cursor.step, name=cursor.name, begin=begin, end=end, record=cursor)
-        self.calls.append(self._finish(cursor, call, State.WAITING))
-        self._periods.append(Period(cursor.started_at, end, State.WORKING))
+        begin, end = self._find_first_attempt(position), position.completed_at
+        call = RunCall(number=position.step, name=position.name, begin=begin, end=end, record=position)
+        self.calls.append(self._finish(position, call, State.WAITING))
+        self._periods.append(Period(position.started_at, end, State.WORKING))
 
     def _add_unfinished_step(self, retries: Record) -> None:
         begin = self._find_first_attempt(retries)
@@ -473,7 +473,7 @@ class History:
             first and first.name in WAITS and first.end and first.begin < first.end <= self._seen_running[0]
         )
         # The same goes for batches that paused, whose record starts later than they did.
-        if first and first.name.startswith(CURSOR):
+        if first and first.name.startswith(BATCH_POSITION):
             is_lost = self._seen_running[0] not in self._claims
         return None if is_lost else self._seen_running[0]
 
@@ -551,8 +551,8 @@ def describe_call(name: str) -> tuple[str, str]:
         return str(TITLES[name]), ""
     if name.startswith(PATCH):
         return _("Patch"), name.removeprefix(PATCH)
-    if name.startswith(CURSOR):
-        return _("Batches"), name.removeprefix(CURSOR)
+    if name.startswith(BATCH_POSITION):
+        return _("Batches"), name.removeprefix(BATCH_POSITION)
     if found := TOOL_CALL.fullmatch(name):
         return _("Tool %(tool)s") % {"tool": found["tool"]}, found["agent"]
     if found := MODEL_REQUEST.fullmatch(name):
@@ -560,10 +560,14 @@ def describe_call(name: str) -> tuple[str, str]:
     return name, ""
 
 
-def parse_cursor(output: Payload | None) -> Cursor | None:
-    """Parse the stored progress of an `in_batches()` call into a Cursor. Return None if it is invalid."""
+def parse_batch_position(output: Payload | None) -> BatchPosition | None:
+    """Parse the stored progress of an `in_batches()` call. Return None if it is invalid."""
     state = output.parse() if output else None
-    return Cursor(**state) if isinstance(state, dict) and state.keys() == set(Cursor._fields) else None
+    return (
+        BatchPosition(**state)
+        if isinstance(state, dict) and state.keys() == set(BatchPosition._fields)
+        else None
+    )
 
 
 def read_percent(run: Any) -> int | None:

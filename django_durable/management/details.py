@@ -10,7 +10,7 @@ from typing import Any
 from django_durable import control
 from django_durable.core.durations import in_words
 from django_durable.core.header_keys import FOLLOWS_HEADER, OCCURRENCE_HEADER
-from django_durable.core.record_names import CURSOR, GIVEN_UP, RETRIES, WAITS
+from django_durable.core.record_names import BATCH_POSITION, GIVEN_UP, RETRIES, WAITS
 from django_durable.core.states import LABELS, PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
@@ -19,7 +19,7 @@ from django_durable.inspection.history import (
     History,
     RunCall,
     describe_call,
-    parse_cursor,
+    parse_batch_position,
     read_percent,
     round_wait,
     to_utc,
@@ -35,7 +35,7 @@ from django_durable.models import Executor, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads.errors import Failure, restore, root_cause, summary
 from django_durable.payloads.redaction import redacted_failure
-from django_durable.runs.checkpoints import Cursor
+from django_durable.runs.checkpoints import BatchPosition
 from django_durable.runs.commands import list_follow_ups
 from django_durable.runs.headers import read_keep, read_row_keys
 from django_durable.runs.reasons.causes import (
@@ -188,10 +188,10 @@ def _read_retries(history: History) -> dict[int, Retries]:
     }
 
 
-def _read_cursors(history: History, numbers: list[int]) -> dict[int, Cursor | None]:
+def _read_positions(history: History, numbers: list[int]) -> dict[int, BatchPosition | None]:
     records = history.stored_steps.filter(step__in=numbers)
     return {
-        step: parse_cursor(Payload(text, len(text)) if text else None)
+        step: parse_batch_position(Payload(text, len(text)) if text else None)
         for step, text in records.values_list("step", "output")
     }
 
@@ -201,7 +201,9 @@ def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[st
     calls = history.calls[-MAX_STEPS:]
     failed = [call.record.step for call in calls if call.record and call.failed]
     errors = dict(history.stored_steps.filter(step__in=failed).values_list("step", "error"))
-    cursors = _read_cursors(history, [call.number for call in calls if call.name.startswith(CURSOR)])
+    positions = _read_positions(
+        history, [call.number for call in calls if call.name.startswith(BATCH_POSITION)]
+    )
     runs = WorkflowStatus.objects.using(history.using).filter(
         pk__in=[call.child for call in calls if call.child]
     )
@@ -212,7 +214,7 @@ def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[st
             rows.append(_format_child(call, children[call.child], history))
         else:
             error = errors.get(call.record.step) if call.record else None
-            rows.append(_format_call(call, error, cursors.get(call.number), retrying, history))
+            rows.append(_format_call(call, error, positions.get(call.number), retrying, history))
     if rows:
         yield ""
         yield from table(("step", "name", "duration", "result"), rows)
@@ -221,11 +223,15 @@ def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[st
 
 
 def _format_call(
-    call: RunCall, error: str | None, cursor: Cursor | None, retrying: dict[int, Retries], history: History
+    call: RunCall,
+    error: str | None,
+    position: BatchPosition | None,
+    retrying: dict[int, Retries],
+    history: History,
 ) -> tuple[object, ...]:
     name = " ".join(filter(None, [*describe_call(call.name), call.topic]))
     took = (call.end or history.end) - call.begin
-    if call.end is None or (cursor and not cursor.is_done):
+    if call.end is None or (position and not position.is_done):
         result = "interrupted" if history.run.completed_at else "in progress"
     elif error is not None:
         result = format_error_type(root_cause(error).type)
@@ -236,9 +242,9 @@ def _format_call(
     if retries := retrying.get(call.number):
         name = " ".join(filter(None, describe_call(retries.step or "(retried step)")))
         result += f", {pluralize(retries.failures, 'failed attempt')}" if retries.failures else ", snoozed"
-    elif cursor:
-        total = cursor.rows if cursor.is_done else max(cursor.total, cursor.rows)
-        result += f", {cursor.rows:,} of {total:,} rows"
+    elif position:
+        total = position.rows if position.is_done else max(position.total, position.rows)
+        result += f", {position.rows:,} of {total:,} rows"
     elif call.record and call.record.attempts > 1:
         result += f", attempt {call.record.attempts}"
     return call.number, name, _format_duration(took), f"run {call.child}" if call.child else result

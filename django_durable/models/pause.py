@@ -24,7 +24,7 @@ from django_durable.database import routing
 from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import UnknownWorkflow
 from django_durable.models.limit import PAUSE_PREFIX, LimitHold
-from django_durable.models.queue import HELD_UNTIL
+from django_durable.models.queue import AWAITING_TURN
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.registry import workflows
 
@@ -54,7 +54,7 @@ def add_pause(name: str, using: str) -> bool:
     """Pause a workflow. Return False if it was already paused."""
     if _filter_by_name(name, using).exists():
         return False
-    hold = LimitHold(key=PAUSE_PREFIX + list_names(name)[0], until=HELD_UNTIL)
+    hold = LimitHold(key=PAUSE_PREFIX + list_names(name)[0], until=AWAITING_TURN)
     LimitHold.objects.using(using).bulk_create([hold], ignore_conflicts=True)
     notify_workers(using, ANYTHING)
     return True

@@ -32,7 +32,7 @@ DEFAULT_QUEUE = "default"
 SHORTEST_POLL, LONGEST_POLL = 0.01, 86_400  # seconds
 
 BY_LIMIT_KEY = "limit"  # A trigger appends the run's limit key to this value of TURN_HEADER.
-HELD_UNTIL = datetime(9800, 1, 1, tzinfo=UTC)  # the `delay_until` of a run that waits for its turn
+AWAITING_TURN = datetime(9800, 1, 1, tzinfo=UTC)  # the `delay_until` of a run that waits for its turn
 
 
 def _at_least_one(verbose_name: Any, help_text: Any) -> models.IntegerField[int | None, int | None]:
@@ -203,7 +203,7 @@ class Queue(Settable):
 
 
 class Turn(models.Model):
-    """A run's place in a line of runs that must execute one at a time, such as one customer's jobs.
+    """A run's position in a line of runs that must execute one at a time, such as one customer's jobs.
 
     See docs/adr/0011-turns.md.
     """

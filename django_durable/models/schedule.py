@@ -12,14 +12,16 @@ from django.db.models.functions import Now
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.core.cron import LONGEST_NAME, Times, build_times, time_zone
-from django_durable.core.options import EARLIEST, LATEST, Options, Way, list_options
+from django_durable.core.options import EARLIEST, LATEST, CreatedVia, Options, list_options
 from django_durable.core.validators import check_identifier, check_optional_duration, invalid
 from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
 
-OPTIONS = tuple(name for name in list_options(Way.SCHEDULE) if name != "queue")  # That has its own column.
+OPTIONS = tuple(
+    name for name in list_options(CreatedVia.SCHEDULE) if name != "queue"
+)  # That has its own column.
 
 
 class Schedule(Settable):

@@ -58,17 +58,17 @@ cursor, says what later reads can exclude:
   full plan.
 
 Rechecking. All this holds only for the plan so far. If rows have two keys, a new row may take a limit key's
-last capacity from a planned row, whose partition then opens again; the plan may even get shorter. A row held
-by another claim uses no capacity of this worker, a row that is gone uses none at all, and a recount can
-change any capacity. So before a plan is final, each excluded bucket is tested again at the position from
+last capacity from a planned row, whose partition then opens again; the plan may even get shorter. A row
+contended by another claim uses no capacity of this worker, a row that is gone uses none at all, and a recount
+can change any capacity. So before a plan is final, each excluded bucket is tested again at the position from
 which it was excluded (`unsafe_exclusions`). If its rows could win, the exclusion is lifted and a new pass
 reads from that position. The last pass excludes only buckets that are full from the start, so the number of
 passes is bounded; only a recount can add one.
 
-Held rows. A row with capacity in all its buckets is picked whether or not another claim holds it. A held
-row counts toward no limit of this worker, but that affects only later picks. So a plan is correct up to the
-first held row that is not yet known to be held, and rows that are not picked do not matter. It is therefore
-enough to lock the planned rows.
+Contended rows. A row with capacity in all its buckets is picked whether or not another claim holds it. A
+contended row counts toward no limit of this worker, but that affects only later picks. So a plan is correct
+up to the first contended row that is not yet known to be contended, and rows that are not picked do not
+matter. It is therefore enough to lock the planned rows.
 
 The directory. A complete directory lists every group, with a position before which none of its rows is
 unread. From then on each group is tested with its own load, capacity and position, and only the next rows of

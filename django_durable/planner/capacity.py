@@ -154,16 +154,16 @@ class CapacityLeft:
     def is_closed_to(self, partition: str | None) -> bool:
         return self.is_partitioned and self.partition_closing(partition) != NEVER
 
-    def spend(self, partition: str | None, key: str | None, held: bool) -> None:
+    def spend(self, partition: str | None, key: str | None, contended: bool) -> None:
         """Deduct one chosen run from the capacity of the worker, the queue, its partition and limit key."""
         self.pick += 1
         self.queue -= 1
-        if not held:  # A held run is locked by another worker, and will use a slot there.
+        if not contended:  # A contended run is locked by another worker, and will use a slot there.
             self.slots -= 1
         if key in self._keys:
             self._spend_key(key)
         if self.is_partitioned:
-            self._spend_partition(partition, held)
+            self._spend_partition(partition, contended)
         if self.slots <= 0 or self.queue <= 0:
             self.closed = self.pick
 
@@ -174,13 +174,13 @@ class CapacityLeft:
             self.closed_keys[key] = self.pick
             self.filled_keys.append(key)
 
-    def _spend_partition(self, partition: str | None, held: bool) -> None:
+    def _spend_partition(self, partition: str | None, contended: bool) -> None:
         left = self._left.get(partition)  # [on all workers, on this worker]
         if left is None:
             left = [_number(n) for n in self._capacity.of_partition(partition)]
             self._left[partition] = left
         left[0] -= 1
-        if not held:
+        if not contended:
             left[1] -= 1
         if left[0] <= 0 or left[1] <= 0:
             self.closed_partitions[partition] = self.pick

@@ -189,12 +189,12 @@ class Ranking:
     It picks runs one at a time, by priority and fairness, until the worker's slots or the limits are full.
     """
 
-    __slots__ = ("_line", "_own", "held", "ledger", "picks", "rows")
+    __slots__ = ("_line", "_own", "contended", "ledger", "picks", "rows")
 
-    def __init__(self, line: RankedLine, held: Container[str]) -> None:
+    def __init__(self, line: RankedLine, contended: Container[str]) -> None:
         self._line = line
         self._own: dict[str, list[Candidate]] | None = None
-        self.held = held
+        self.contended = contended
         self.ledger = CapacityLeft(line.capacity, line.full)
         self.picks: list[Pick] = []
         self.rows: list[Candidate] = []
@@ -204,7 +204,7 @@ class Ranking:
     @property
     def plan(self) -> list[Candidate]:
         """The runs to claim, in starting order: those picked, except any that are locked elsewhere."""
-        return [row for row in self.rows if row.id not in self.held]
+        return [row for row in self.rows if row.id not in self.contended]
 
     @property
     def is_full(self) -> bool:
@@ -263,7 +263,7 @@ class Ranking:
     def _pick(self, row: Candidate, pick: Pick) -> None:
         self.picks.append(pick)
         self.rows.append(row)
-        self.ledger.spend(row.partition, row.limit_key, row.id in self.held)
+        self.ledger.spend(row.partition, row.limit_key, row.id in self.contended)
 
 
 def _advance(heads: list[Head], load: int, subqueue: Subqueue, at: int) -> None:
@@ -291,7 +291,7 @@ class StoppedBy(NamedTuple):
 
     @property
     def in_words(self) -> str:
-        """A readable list of the limits that held runs back; empty if none did."""
+        """A readable list of the limits that kept runs waiting; empty if none did."""
         if self.queue_ended:
             return ""
         words = ["the slots of the worker"] if self.slots else []

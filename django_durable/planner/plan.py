@@ -13,16 +13,16 @@ The planner makes no queries itself. The caller reads and locks what it asks for
             planner.recount(capacity_with_the_keys_of(rows))       # before the rows are read in
             planner.read(rows, ended)
         while planner.is_final and planner.to_lock:                 # if it is no longer final, read on
-            got, held, gone = lock(planner.to_lock)
+            got, contended, gone = lock(planner.to_lock)
             planner.taken(got)
-            planner.held(held)
+            planner.contended(contended)
             planner.gone(gone)
     mark(planner.plan)
 
 The final plan has exactly the runs that would be chosen if the whole queue were read (`bounds` has the
 proof). It takes into account the free capacity, each group's runs in progress, and the rows that turned out
-to be *held* (locked by another transaction) or *gone* (no longer queued). The plan respects every limit even
-before it is final.
+to be *contended* (locked by another transaction) or *gone* (no longer queued). The plan respects every limit
+even before it is final.
 """
 
 from __future__ import annotations
@@ -63,8 +63,8 @@ class Planner:
     """Decides which runs one claim takes. The module's docstring shows how to call it."""
 
     __slots__ = (
+        "_contended",
         "_contenders",
-        "_held",
         "_is_final",
         "_line",
         "_loaded",
@@ -93,7 +93,7 @@ class Planner:
         self._reading = ReadProgress()
         self._reading.recount(self._line.full)
         self._new: list[Candidate] = []
-        self._held: set[str] = set()
+        self._contended: set[str] = set()
         self._taken: set[str] = set()
         self._loaded: BusyGroups | None = None
         self._contenders: list[Contender] = []
@@ -146,10 +146,10 @@ class Planner:
         """Record that this claim has locked the runs with these ids, so that `to_lock` omits them."""
         self._taken.update(ids)
 
-    def held(self, ids: Iterable[str]) -> None:
+    def contended(self, ids: Iterable[str]) -> None:
         """Record that another transaction has locked these runs, so that this claim won't take them."""
         # Another worker is presumably starting them, so they still count toward limits across workers.
-        self._held.update(ids)
+        self._contended.update(ids)
         self._ranking = None
 
     def gone(self, ids: Iterable[str]) -> None:
@@ -167,8 +167,8 @@ class Planner:
     @property
     def to_lock(self) -> list[str]:
         """The ids of the runs that this claim has chosen but not yet locked, in starting order."""
-        # If runs have both a partition and a limit key, a held or gone row can push an already locked row out
-        # of the plan. The caller must therefore lock the rows and mark them as claimed in separate
+        # If runs have both a partition and a limit key, a contended or gone row can push an already locked
+        # row out of the plan. The caller must therefore lock the rows and mark them as claimed in separate
         # statements, and mark only those in `plan`.
         return [row.id for row in self.plan if row.id not in self._taken]
 
@@ -243,7 +243,7 @@ class Planner:
         if self._ranking is None:
             self._line.add(self._new)
             self._new.clear()
-            self._ranking = Ranking(self._line, self._held)
+            self._ranking = Ranking(self._line, self._contended)
             self._is_final = self._check(self._ranking)
         return self._ranking
 

@@ -35,7 +35,7 @@ from django_durable.runs.checkpoints import Checkpoint, build_step_params
 from django_durable.runs.enqueue import warn_about_missing_queue
 from django_durable.runs.ownership import Witnesses, are_single_steps, build_check_params
 from django_durable.runs.waits import Topic, build_suspend_params, build_wake_params
-from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Evidence, Receipt
+from django_durable.runs.writes import Change, Children, ChildrenRejected, CommitCheck, Ending, Receipt
 
 STATUSES = {Completed: Status.SUCCESS, Failed: Status.ERROR, Cancelled: Status.CANCELLED, Parked: PARKED}
 REVOKED = (
@@ -179,11 +179,11 @@ class MixedBatch(Batch):
         witnesses = self._witnesses
         checked = self._checked
         for receipt, change in self._changes:
-            if receipt not in self.answers or change.evidence is Evidence.NONE:
+            if receipt not in self.answers or change.commit_check is CommitCheck.NONE:
                 continue
-            if change.evidence is Evidence.DELETION:
+            if change.commit_check is CommitCheck.DELETION:
                 witnesses.forget(receipt.fence)
-            if change.evidence is not Evidence.CHECKPOINT:
+            if change.commit_check is not CommitCheck.CHECKPOINT:
                 witnesses.add_write(receipt.fence, self._server, self._xid)
             elif self.answers[receipt]:
                 witnesses.add_step(receipt.fence, change.params["step"], checked.get(receipt.fence, ()))
@@ -366,7 +366,7 @@ class MixedBatch(Batch):
             self._add("update_released", params | {"unstarted": text_array(unstarted)}, read)
 
     def _free(self, lost: Pending) -> None:
-        """Release the concurrency slots of cancelled runs whose code has now stopped executing."""
+        """Stop counting cancelled runs toward limits, now that their code has stopped executing."""
 
         def read(rows: Rows) -> None:
             locked = {Fence(*row) for row in rows}
@@ -378,7 +378,7 @@ class MixedBatch(Batch):
 
         if lost:
             self._add(
-                "update_places_freed", _build_fence_params([receipt.fence for receipt, _ in lost]), read
+                "update_no_longer_counted", _build_fence_params([receipt.fence for receipt, _ in lost]), read
             )
 
 

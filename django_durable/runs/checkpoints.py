@@ -133,7 +133,7 @@ def _sparse_array(values: Sequence[str | None]) -> str:
     return "{}" if values.count(None) == len(values) else text_array(values)
 
 
-class Cursor(NamedTuple):
+class BatchPosition(NamedTuple):
     """The saved progress of an in_batches() call, from which it continues with the next batch of rows.
 
     `total` is the number of rows that matched at the start, and `rows` is the number processed so far.
@@ -147,13 +147,13 @@ class Cursor(NamedTuple):
     last: Any = None  # the highest primary key at the start
 
     @classmethod
-    def loads(cls, text: str | None) -> Cursor:
+    def loads(cls, text: str | None) -> BatchPosition:
         return cls(**json.loads(text or "{}"))
 
     def dumps(self) -> str:
         return json.dumps(self._asdict(), default=str)
 
-    def advance(self, keys: Sequence[Any], *, is_done: bool) -> Cursor:
+    def advance(self, keys: Sequence[Any], *, is_done: bool) -> BatchPosition:
         return self._replace(rows=self.rows + len(keys), after=keys[-1] if keys else None, is_done=is_done)
 
 

@@ -212,7 +212,7 @@ def cancel_unfinished(ids: Sequence[str], error: str, using: str) -> list[str]:
     ended = [row[0] for row in rows]
     wake_waiters(ended, using)
     if ended:
-        notify_workers(using)  # A waiting run may have held a slot of a limit.
+        notify_workers(using)  # A waiting run may have counted toward a limit.
     return ended
 
 
@@ -454,9 +454,9 @@ def _check_duplicates(ids: Sequence[str], queue: str, using: str) -> None:
     active = WorkflowStatus.objects.using(using).filter(deduplication_id__isnull=False)
     for runs, column in ((active, "deduplication_id"), (with_call_hash(active), "call_hash")):
         moved = runs.filter(pk__in=storable_ids(ids))
-        held = dict(runs.filter(queue=queue).values_list(column, "id"))
+        holders = dict(runs.filter(queue=queue).values_list(column, "id"))
         for workflow_id, key in moved.order_by("id").values_list("id", column):
-            holder = held.setdefault(key, workflow_id)
+            holder = holders.setdefault(key, workflow_id)
             if holder != workflow_id:
                 raise Deduplicated(queue, key, holder)
 

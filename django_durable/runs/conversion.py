@@ -11,7 +11,7 @@ from django.db.models import Q, QuerySet
 from django_durable.core.header_keys import CALL_HEADER, FORMAT_HEADER
 from django_durable.core.record_names import (
     ASYNCIO_TIMER,
-    CURSOR,
+    BATCH_POSITION,
     EARLIER_CALLS,
     ENQUEUES,
     GIVEN_UP,
@@ -40,7 +40,7 @@ PAYLOAD_COLUMNS: dict[Any, tuple[str, ...]] = {
 # The engine's own records are always JSON. They hold times, counts and primary keys.
 ALWAYS_JSON: dict[Any, Q] = {
     StepOutput: Q(name__in=(SLEEP, *TIMERS, RETRIES, GIVEN_UP, ASYNCIO_TIMER, EARLIER_CALLS))
-    | Q(name__startswith=CURSOR),
+    | Q(name__startswith=BATCH_POSITION),
     StreamEntry: Q(key__startswith=SELECTION),
 }
 

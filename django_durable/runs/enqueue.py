@@ -132,8 +132,8 @@ def find_existing(
 
 def list_runs_in_turn(key: str, using: str) -> list[str]:
     """Return the ids of the unfinished runs that execute one at a time because they share this key."""
-    places = Turn.objects.using(using).filter(key=key).exclude(state="left")
-    ids = list(places.values_list("workflow_id", flat=True))
+    turns = Turn.objects.using(using).filter(key=key).exclude(state="left")
+    ids = list(turns.values_list("workflow_id", flat=True))
     runs = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("id", "status", "headers")
     # Leave out undos and failure handlers.
     return [run for run, status, headers in runs if status in ACTIVE and AFTER_HEADER not in headers]
@@ -177,25 +177,25 @@ def hold_until_commit(workflow_id: str, using: str) -> None:
     would.
     """
 
-    def hold(*, even_if_overdue: bool) -> Rows:
+    def lock(*, even_if_overdue: bool) -> Rows:
         return statements.fetch(
             "lock_unstarted_run", {"id": workflow_id, "even_if_overdue": even_if_overdue}, using
         )
 
     if connections[using].get_autocommit():
         return
-    rows = hold(even_if_overdue=False)
+    rows = lock(even_if_overdue=False)
     if not rows:
         return
-    ((is_held,),) = rows
-    if not is_held:
+    ((is_locked,),) = rows
+    if not is_locked:
         # A series of overlapping transactions could delay the run forever, so lock an overdue run only if no
         # other transaction has locked it.
         is_unlocked = _is_unlocked(workflow_id, using)
         if is_unlocked:
-            is_held = bool(hold(even_if_overdue=True))
-    if is_held:
-        notify_workers(using)  # Workers skip the run while it is held, so notify them after the commit.
+            is_locked = bool(lock(even_if_overdue=True))
+    if is_locked:
+        notify_workers(using)  # Workers skip the run while it is locked, so notify them after the commit.
 
 
 def _is_unlocked(workflow_id: str, using: str) -> bool:

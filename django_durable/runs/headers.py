@@ -31,11 +31,11 @@ from django_durable.core.header_keys import (
     LANGUAGE_HEADER,
     TIMEZONE_HEADER,
 )
-from django_durable.core.options import Options, Storage, Way, list_options
+from django_durable.core.options import CreatedVia, Options, Storage, list_options
 from django_durable.core.run import Run
 from django_durable.core.validators import is_number
 from django_durable.database import tenants
-from django_durable.database.kept import expire_set_up
+from django_durable.database.reuse import expire_set_up
 from django_durable.database.routing import DatabaseScope, require_queue_in, routed
 from django_durable.database.schemas import is_public, run_tenant
 from django_durable.database.wrappers import hiding_own_queries
@@ -133,11 +133,11 @@ def omitting_locale() -> AbstractContextManager[None]:
     return inheriting_context(capture_without_locale())
 
 
-def build_option_headers(options: Options, way: Way = Way.ENQUEUE) -> dict[str, Any]:
+def build_option_headers(options: Options, via: CreatedVia = CreatedVia.ENQUEUE) -> dict[str, Any]:
     """Return the options that are stored in a run's headers, such as `keep`, as {name: JSON value}."""
     return {
         name: round(value.total_seconds()) if isinstance(value, timedelta) else value
-        for name in list_options(way, Storage.HEADER)
+        for name in list_options(via, Storage.HEADER)
         if (value := getattr(options, name)) is not None
     }
 
@@ -222,8 +222,10 @@ def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None
     options = handler.options
     if options.queue is not None and (using := routed(queue)) is not None:
         require_queue_in(using, options.queue, SAME_DATABASE)
-    columns = {name: in_seconds(getattr(options, name)) for name in list_options(Way.HANDLER, Storage.COLUMN)}
-    headers = build_option_headers(options, Way.HANDLER)
+    columns = {
+        name: in_seconds(getattr(options, name)) for name in list_options(CreatedVia.HANDLER, Storage.COLUMN)
+    }
+    headers = build_option_headers(options, CreatedVia.HANDLER)
     headers |= build_handler_headers(handler.on_failure, options.queue or queue)
     return build_follow_up(HANDLER_HEADER, handler.name, headers=headers, **columns)
 

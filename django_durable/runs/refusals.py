@@ -30,7 +30,7 @@ class RunFacts(NamedTuple):
     follows: str | None  # the run whose undo or failure handler this is
     has_undo: bool
     undo_status: str | None  # None if no undo has been enqueued yet, or if it has been deleted
-    is_held: bool
+    awaits_turn: bool
     is_backing_off: bool
     # The remaining fields are loaded only for forking a run, rewinding it or starting it again.
     first_step_with_undo: int | None
@@ -63,7 +63,7 @@ class RefusalCause(StrEnum):
     KEEPS_UNDO = "keeps_undo"
     FOLLOW_UP = "follow_up"
     SELECTION = "selection"
-    HELD = "held"
+    AWAITS_TURN = "held"
     NOT_BACKING_OFF = "not_backing_off"
 
 
@@ -119,7 +119,7 @@ WORDINGS = {
         gettext_noop("with a selection"),
         gettext_noop("a new run would not have its selection of rows. Select the rows again"),
     ),
-    RefusalCause.HELD: Wording(
+    RefusalCause.AWAITS_TURN: Wording(
         gettext_noop("waiting for a turn"), gettext_noop("it is waiting for its turn")
     ),
     RefusalCause.NOT_BACKING_OFF: Wording(
@@ -149,7 +149,7 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None
         RefusalCause.KEEPS_UNDO: copies and from_step > (run.first_step_with_undo or from_step),
         RefusalCause.FOLLOW_UP: verb == "again" and run.follows is not None,
         RefusalCause.SELECTION: verb == "again" and run.has_selection,
-        RefusalCause.HELD: verb in ("start_now", "retry_now") and run.is_held,
+        RefusalCause.AWAITS_TURN: verb in ("start_now", "retry_now") and run.awaits_turn,
         RefusalCause.NOT_BACKING_OFF: verb == "retry_now" and not run.is_backing_off,
     }
     return next((obstacle for obstacle, applies in obstacles.items() if applies), None)

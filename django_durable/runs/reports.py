@@ -27,12 +27,12 @@ from django_durable.core.run import Fence
 from django_durable.database import statements
 from django_durable.database.connections import discard_connection
 from django_durable.database.errors import ErrorKind, classify_error, is_unavailable
-from django_durable.database.kept import close_all
 from django_durable.database.locks import short_lock_waits
 from django_durable.database.retry import is_transient, transaction
+from django_durable.database.reuse import close_all
 from django_durable.database.statements import Rows
 from django_durable.runs.ownership import Witnesses, still_owned
-from django_durable.runs.writes import Change, Evidence, Receipt
+from django_durable.runs.writes import Change, CommitCheck, Receipt
 
 # Seconds between writes of a fraction, between tries of a blocked report, and between polls for a cancel.
 INTERVAL = 1.0
@@ -196,7 +196,7 @@ class Reporter:
 
     def _store(self, reports: list[Report]) -> list[Report]:
         """Make one attempt to store these reports, and return those that need a locked row."""
-        receipts = [Receipt(self._choose_evidence(report.change)) for report in reports]
+        receipts = [Receipt(self._choose_commit_check(report.change)) for report in reports]
         self._commit(receipts)
         left = []
         for report, receipt in zip(reports, receipts, strict=True):
@@ -213,12 +213,12 @@ class Reporter:
             statements.fetch_all([("insert_early_progress", each) for each in params], self.using)
         return left
 
-    def _choose_evidence(self, change: Change) -> Change:
-        # Nothing depends on progress. But the write locks the run, which invalidates the evidence for an
+    def _choose_commit_check(self, change: Change) -> Change:
+        # Nothing depends on progress. But the write locks the run, which invalidates the check of an
         # earlier write without a checkpoint, so it has to take that write's place. See `runs.ownership`.
         witnesses = self._witnesses.find([change.fence]).get(change.fence, ())
         is_needed = any(witness.step is None for witness in witnesses)
-        return change._replace(evidence=Evidence.SERVER if is_needed else Evidence.NONE)
+        return change._replace(commit_check=CommitCheck.SERVER if is_needed else CommitCheck.NONE)
 
     def _answer(self, query: Query, answer: Future[Rows | None]) -> None:
         is_wanted = answer.set_running_or_notify_cancel()

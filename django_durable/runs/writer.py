@@ -28,9 +28,9 @@ from django_durable.runs.writes import (
     Change,
     Children,
     ChildrenRejected,
+    CommitCheck,
     CommittedBefore,
     Ending,
-    Evidence,
     Receipt,
     Write,
 )
@@ -63,7 +63,7 @@ class Writer:
             attempts = 0
             while left:
                 if delay := LOCK_BACKOFF.delay(attempts):
-                    with locks.step_aside() if delay > locks.PATIENCE else nullcontext():
+                    with locks.without_slot() if delay > locks.SHORT_LOCK else nullcontext():
                         time.sleep(delay)
                 try:
                     retry_on_outage(partial(self._write, left), self.using)
@@ -188,4 +188,4 @@ class Writer:
 def _ends_progress(write: Write) -> bool:
     """Return whether a run's progress must be stored before this write, because later would be too late."""
     # Progress is stored under the number of its step, and continue_as_new() reuses those numbers.
-    return type(write) is Ending or (type(write) is Change and write.evidence is Evidence.DELETION)
+    return type(write) is Ending or (type(write) is Change and write.commit_check is CommitCheck.DELETION)

@@ -47,7 +47,7 @@ class CommittedBefore(Exception):
     """Raised to roll back a retried transaction if an earlier try turns out to have committed."""
 
 
-class Evidence(Enum):
+class CommitCheck(Enum):
     """The ways to check that a committed write (a `Change`) has survived a database failover.
 
     See `runs.ownership`.
@@ -55,7 +55,7 @@ class Evidence(Enum):
 
     CHECKPOINT = auto()  # It records the step in its parameter `step`, if it returns a row.
     SERVER = auto()  # It records nothing, so only the server that committed it is known.
-    DELETION = auto()  # It deletes checkpoints, so the earlier evidence no longer applies.
+    DELETION = auto()  # It deletes checkpoints, so the earlier checks no longer apply.
     NONE = auto()  # Nothing depends on it.
 
 
@@ -69,7 +69,7 @@ class Change(NamedTuple):
     fence: Fence
     statement: str | None = None
     params: Mapping[str, Any] = {}
-    evidence: Evidence = Evidence.SERVER
+    commit_check: CommitCheck = CommitCheck.SERVER
     topic: str | None = None  # The change wakes the runs that wait for this topic.
     recipients: Sequence[str] = ()  # the runs that get a message; only these are woken
     queue: str | None = None  # the queue in which it probably wakes a run

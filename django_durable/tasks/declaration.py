@@ -23,7 +23,7 @@ from typing import (
     overload,
 )
 
-from django_durable.core.options import OnDuplicate, Options, Way, list_options
+from django_durable.core.options import CreatedVia, OnDuplicate, Options, list_options
 from django_durable.core.retry import BackoffFunction, RetryOn, RetryPolicy
 from django_durable.core.validators import check_duration, check_template
 from django_durable.exceptions import InvalidOption
@@ -64,7 +64,7 @@ RETRIES = ("interval", "backoff", "max_interval", "retry_on")
 # The options that a task passes on to its run as they are. The others are Django's, or depend on the call.
 PLAIN_OPTIONS = tuple(
     name
-    for name in list_options(Way.TASK)
+    for name in list_options(CreatedVia.TASK)
     if name not in ("queue", "priority", "run_at", "about", "on_duplicate", *ISOLATION, *KEYS)
 )
 OWN_OPTIONS = (*PLAIN_OPTIONS, *RETRIES, "on_duplicate", *ISOLATION, *KEYS)

@@ -18,7 +18,7 @@ from django_durable.core.validators import check_duration
 from django_durable.database import clock, routing, statements
 from django_durable.database.statements import aware
 from django_durable.models import WorkflowStatus
-from django_durable.models.queue import HELD_UNTIL
+from django_durable.models.queue import AWAITING_TURN
 from django_durable.runs.reasons.waiting import reasons_in_brief
 from django_durable.workflows.runtime.driver import call_hooks
 
@@ -62,7 +62,7 @@ def find_timers(after: float, using: str) -> list[float]:
     """Return the Unix times, later than `after`, at which unfinished runs become ready or overdue."""
     runs = WorkflowStatus.objects.using(using).active()
     times = [time for row in runs.values_list("wake_at", "delay_until", "deadline") for time in row]
-    times = [time for time in times if time is not None and aware(time) != HELD_UNTIL]
+    times = [time for time in times if time is not None and aware(time) != AWAITING_TURN]
     queued = list(runs.filter(status=Status.ENQUEUED).values_list("pk", flat=True))  # may be rate-limited
     times += [reason.until for reasons in reasons_in_brief(queued, using).values() for reason in reasons]
     return [instant for time in times if time is not None and (instant := aware(time).timestamp()) > after]

@@ -14,7 +14,7 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 
-from django_durable.database.kept import close_all
+from django_durable.database.reuse import close_all
 from django_durable.worker.options import parse_keywords
 from django_durable.worker.signals import StopRequests
 

@@ -39,7 +39,7 @@ from django_durable.worker.maintenance.retention import Pruner
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import OutageLog, ServiceThread
-from django_durable.worker.services.excuses import ExcuseSuspects
+from django_durable.worker.services.crash_exemptions import CrashExemptions
 from django_durable.worker.services.heartbeat import BackupHeartbeat, Heartbeat, Registration
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.login import RetryLogin
@@ -64,7 +64,7 @@ from django_durable.worker.services.monitors import (
     Watchdog,
 )
 from django_durable.worker.services.poller import Poller
-from django_durable.worker.services.team import Team, Turn
+from django_durable.worker.services.team import ResponseRole, Team
 from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.worker.signals import ExitStatus, StopRequests, Wakeup
@@ -136,7 +136,7 @@ class WorkerThreads:
             on_superseded=lambda: self.poller.stray_runs.search_soon(),
         )
         self.ownership = CheckOwnership(self.slots, using)
-        self.excuses = ExcuseSuspects(using)
+        self.crash_exemptions = CrashExemptions(using)
         self.heartbeat = Heartbeat(
             _build_registration(options, settings),
             options.heartbeat_file,
@@ -144,7 +144,7 @@ class WorkerThreads:
             is_stuck=self._needs_restart,
             can_write=lambda: self.can_write,
             list_steps=self.slots.list_long_steps,
-            on_outage_loss=self.excuses.excuse_loss,
+            on_outage_loss=self.crash_exemptions.exempt_loss,
         )
         self.served_queues = ServedQueues(
             using,
@@ -192,7 +192,7 @@ class WorkerThreads:
         self.poller.close()
         self.team.leave()
         if (executor := self.heartbeat.executor) is not None:
-            self.excuses.excuse_loss(
+            self.crash_exemptions.exempt_loss(
                 executor
             )  # The platform may kill this worker before its runs have ended.
         # Maintenance keeps running, because it enforces the deadlines of the remaining runs.
@@ -252,7 +252,7 @@ class WorkerThreads:
             on_outage=self._heartbeat_interrupted,
         )
         services = [self.loop, self.served_queues, self.poller.notifier, self.team]
-        services += [self.poller.stray_runs, self.excuses]
+        services += [self.poller.stray_runs, self.crash_exemptions]
         services += [BackupHeartbeat(self.heartbeat, pause, has_runs=lambda: bool(self.slots.active))]
         yield thread("poller", *services, longest_pause=1.0, needs_connection=True)
         if self.options.maintains:
@@ -295,18 +295,18 @@ class WorkerThreads:
 
     def _heartbeat_interrupted(self) -> None:
         self.heartbeat.touch_file()
-        # A step is excused for a lost connection only if this thread lost its connection too. This thread
+        # A step escapes blame for a lost connection only if this thread lost its connection too. This thread
         # queries twice a second while steps run, so unlike the others it never hits an idle timeout, which
         # may be the very limit that a step keeps exceeding.
         record_disruption(self.using)
 
-    def _notified(self, subject: str, turn: Turn) -> None:
+    def _notified(self, subject: str, role: ResponseRole) -> None:
         if subject.startswith(READY):
-            return self.poller.notify(subject.removeprefix(READY), turn)
+            return self.poller.notify(subject.removeprefix(READY), role)
         if subject == WORKERS:
             return self.team.notify()
         if subject != TIMERS:
-            self.poller.notify(None, turn)
+            self.poller.notify(None, role)
         if subject != RUNS:
             self.maintenance_timer.notify()
         if subject == ANYTHING:
@@ -323,7 +323,7 @@ class WorkerThreads:
             notify_workers(self.using)  # Another worker has to handle the run.
 
     def _claimed(self, runs: list[Run]) -> None:
-        self.excuses.record_started(runs)
+        self.crash_exemptions.record_started(runs)
         timeouts = [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]
         if timeouts:
             self._expect_timer(min(timeouts) / 1_000_000)

@@ -38,7 +38,7 @@ from django_durable.payloads.classes import type_name
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.commands import reset_failed_steps
 from django_durable.runs.reasons.starvation import warn_about_starvation
-from django_durable.runs.writes import Change, ChildrenRejected, Deferral, Ending, Evidence
+from django_durable.runs.writes import Change, ChildrenRejected, CommitCheck, Deferral, Ending
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.sleep import database_time
 from django_durable.workflows.calls.task_calls import mark_suspended
@@ -297,7 +297,7 @@ def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: float) -
     just as they would be by the retry.
     """
     with context.journal.joining() as write, transaction(context.using):
-        write(Change(context.fence, evidence=Evidence.DELETION))
+        write(Change(context.fence, commit_check=CommitCheck.DELETION))
         reset_failed_steps({context.run.id: origin}, context.using, delay=timedelta(seconds=delay))
 
 

@@ -13,7 +13,7 @@ from django.db.models import F
 
 from django_durable import Status
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.runs.checkpoints import Cursor
+from django_durable.runs.checkpoints import BatchPosition
 from tests.benchmarks import bodies
 from tests.benchmarks.crew import rest, rss_mb, start_worker, until, workers
 from tests.benchmarks.report import Report
@@ -98,7 +98,7 @@ def _kill_workers(report: Report, rows: int) -> None:
 
 def _count_done(run_id: str) -> int:
     cursor = StepOutput.objects.filter(workflow_id=run_id, step=1).first()
-    return 0 if cursor is None else Cursor.loads(cursor.output).rows
+    return 0 if cursor is None else BatchPosition.loads(cursor.output).rows
 
 
 def _has_reached(run_id: str, rows: float) -> bool:

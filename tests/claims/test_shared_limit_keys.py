@@ -8,7 +8,7 @@ from django.test.utils import CaptureQueriesContext
 
 from django_durable import control
 from django_durable.claims.claimer import Claimer
-from django_durable.claims.rivals import PATIENCE, PERIOD
+from django_durable.claims.rivals import MAX_IDLE, PERIOD
 from django_durable.models import Executor, Limit, Queue
 from tests.benchmarks.pinned import end
 from tests.factories import ExecutorFactory
@@ -70,7 +70,7 @@ def test_a_queue_keeps_its_share_of_a_limit_as_long_as_its_worker_keeps_claiming
         if not priority:
             assert work("bulk") == 1
         assert (work("bulk"), work("other")) == (0, 1)
-        clock.now += PATIENCE / 5
+        clock.now += MAX_IDLE / 5
 
 
 def test_a_shared_limit_is_reserved_for_a_higher_priority_run_far_back_in_another_queue(work):
@@ -105,7 +105,7 @@ def test_a_shared_limit_is_reserved_only_briefly_for_a_queue_whose_worker_is_bus
     began = clock.now
     while not work("bulk"):
         clock.now += 0.2
-        assert clock.now < began + PATIENCE + 0.3
+        assert clock.now < began + MAX_IDLE + 0.3
     assert work("bulk") == 1
     clock.now += PERIOD
     assert work("bulk") == 0

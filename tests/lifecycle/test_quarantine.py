@@ -8,7 +8,7 @@ import pytest
 
 from django_durable import Status
 from django_durable.core.crashes import ALONE_AFTER, CRASHES_ALONE
-from django_durable.core.header_keys import EXCUSED_HEADER
+from django_durable.core.header_keys import EXEMPT_CRASHES_HEADER
 from django_durable.core.states import PARKED
 from django_durable.models import Executor, WorkflowStatus
 from tests.lifecycle.proxy import Proxy
@@ -66,10 +66,10 @@ def test_shutdowns_do_not_count(start, suspect):
     until(lambda: forced.send(signal.SIGTERM) or "released" in forced.lines)
     forced.wait()
 
-    excused = suspect.record.headers.get(EXCUSED_HEADER, [])
+    excused = suspect.record.headers.get(EXEMPT_CRASHES_HEADER, [])
     killed = start_executing(start, "--shutdown-timeout=60")
     killed.send(signal.SIGTERM)
-    until(lambda: suspect.record.headers.get(EXCUSED_HEADER, []) != excused)
+    until(lambda: suspect.record.headers.get(EXEMPT_CRASHES_HEADER, []) != excused)
     killed.kill()  # as a platform does when its grace period is over
 
     assert_is_quarantined_after(start, suspect, CRASHES_ALONE - 1)
@@ -86,7 +86,7 @@ def test_a_lease_that_is_lost_in_an_outage_does_not_count(start, suspect, tmp_pa
     proxy = Proxy(tmp_path, database_url())
     try:
         cut_off.says("lost its lease")
-        until(lambda: EXCUSED_HEADER in suspect.record.headers)
+        until(lambda: EXEMPT_CRASHES_HEADER in suspect.record.headers)
         cut_off.kill()
     finally:
         proxy.close()

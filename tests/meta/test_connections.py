@@ -9,7 +9,7 @@ from tests.meta.tree import PACKAGE, ROOT, modules
 
 OWNERS = {
     f"{PACKAGE}/{name}.py"
-    for name in ("compat", "database/connections", "database/kept", "database/shortages")
+    for name in ("compat", "database/connections", "database/reuse", "database/shortages")
 }
 OPENS_OR_CLOSES = re.compile(
     r"""

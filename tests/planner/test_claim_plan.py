@@ -127,9 +127,9 @@ class TestLocking:
     def test_a_row_locked_by_another_claim_is_skipped_but_counts_toward_its_limit(self):
         planner = Planner(FreeCapacity(1, keys={"a": 2}))
         planner.read(rows_of("a", "a", "a", "b"), ended=True)
-        planner.held(["w0"])
+        planner.contended(["w0"])
         assert planner.to_lock == ["w1"]
-        planner.held(["w1"])
+        planner.contended(["w1"])
         assert planner.to_lock == ["w3"]
 
     def test_a_deleted_row_frees_its_capacity_for_the_next_row(self):
@@ -172,7 +172,7 @@ class TestLocking:
         assert set(planner.exclusions.groups) >= {"k:a", "k:b"}
         planner.read([], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w1", "w2"])
-        planner.held(["w2"])
+        planner.contended(["w2"])
         assert (planner.is_final, planner.request_cursor()) == (False, (0, 2))
         planner.read([row(3, "b")], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w1", "w3"])

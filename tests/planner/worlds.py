@@ -182,7 +182,7 @@ class Claim:
             return True
         ids = planner.to_lock
         self.locked.update(ids)
-        planner.held(held := world.held.intersection(ids))
+        planner.contended(held := world.held.intersection(ids))
         planner.gone(gone := world.gone.intersection(ids))
         planner.taken(set(ids) - held - gone)
         return bool(ids)

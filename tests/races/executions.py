@@ -68,7 +68,7 @@ def owner(run: Run) -> UUID:
 
 def recover(executor: UUID) -> list[tuple[Any, ...]]:
     lost = {"executor": executor, "batch": 100, "max_claims": 101, "refused": []}
-    lost |= {"culprits": [], "evidence": "{}"}
+    lost |= {"quarantined": [], "crash_records": "{}"}
     return statements.fetch("update_runs_of_crashed", lost, USING)
 
 

@@ -241,7 +241,7 @@ def test_a_message_is_received_even_if_its_recipient_is_suspended_in_the_same_ba
 @pytest.fixture
 def long_patience(monkeypatch):
     for name in ("SUSPENSION_COST", "MAX_REPLY_TIME"):
-        monkeypatch.setattr(f"django_durable.workflows.calls.patience.{name}", LONGEST)
+        monkeypatch.setattr(f"django_durable.workflows.calls.suspension.{name}", LONGEST)
 
 
 def test_a_parent_suspends_until_its_child_has_ended(bench):

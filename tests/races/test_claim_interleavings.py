@@ -66,7 +66,7 @@ class Account:
         if self.planned is None or self.left_it_to_peers:
             return self.ids
         plan, counter = self.planned.planner, self.planned.counter
-        held_rows = set(plan._held)
+        held_rows = set(plan._contended)
         rows = [row.candidate for row in world.ready() if row.id not in taken_by_others - held_rows]
         served = plan._line._served
         return oracle.rank(

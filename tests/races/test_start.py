@@ -143,7 +143,7 @@ class Frozen:
         self.lost = Executor.objects.get().id
         self.process._heartbeat.trusted_until = 0.0
         lost = {"executor": self.lost, "batch": 10, "max_claims": 101, "refused": []}
-        lost |= {"culprits": [], "evidence": "{}"}
+        lost |= {"quarantined": [], "crash_records": "{}"}
         statements.fetch("update_runs_of_crashed", lost, "default")
         assert delete_executor(self.lost, "default")
 

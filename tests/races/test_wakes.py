@@ -8,7 +8,7 @@ from django_durable import Status, send
 from django_durable.core.run import Wait, Waiting
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.writer import Writer
-from django_durable.runs.writes import Change, Ending, Evidence
+from django_durable.runs.writes import Change, CommitCheck, Ending
 from tests.races.executions import ENDINGS, USING, cancel, claim, end, owner, recover, running, status, write
 from tests.support.worker_jobs import submit
 from tests.testapp.workflows import echo
@@ -50,7 +50,7 @@ def change(run, statement, params, **wakes):
         "fingerprints": None,
     }
     return Change(
-        run.fence, statement, {**call, **params, "serialization": "json"}, Evidence.CHECKPOINT, **wakes
+        run.fence, statement, {**call, **params, "serialization": "json"}, CommitCheck.CHECKPOINT, **wakes
     )
 
 

@@ -162,7 +162,7 @@ def prepare(control: Session) -> None:
     """Prepare the two statements that follow each commit."""
     control.ask(f"PREPARE state AS {STATE}")
     text = sql.load("select_broken_invariants") % {
-        name: quote(value) for name, value in (invariants.parameters() | {"patience": PATIENCE}).items()
+        name: quote(value) for name, value in (invariants.parameters() | {"grace": PATIENCE}).items()
     }
     control.ask(f"PREPARE invariants AS SELECT json_agg(broken) FROM ({text}) AS broken (name, total, ids)")
 

@@ -139,7 +139,7 @@ MUTANTS = {
         ("in_batches",),
     ),
     "history-per-batch": Mutant(
-        in_sql("insert_cursor", "WITH ", f"WITH extra AS ({EXTRA_RECORD}), "),
+        in_sql("insert_batch_position", "WITH ", f"WITH extra AS ({EXTRA_RECORD}), "),
         "grows with the batches",
         ("in_batches",),
     ),

@@ -86,12 +86,12 @@ def test_repeated_connection_losses_fail_a_step_only_if_the_workers_other_connec
     assert run.status == status
 
 
-@pytest.mark.parametrize("patience", [30, 0.02], ids=["quick", "slow"])
+@pytest.mark.parametrize("max_pause", [30, 0.02], ids=["quick", "slow"])
 def test_runs_on_their_last_crash_recovery_attempt_are_executed_one_at_a_time(
-    worker, settings, monkeypatch, patience
+    worker, settings, monkeypatch, max_pause
 ):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
-    monkeypatch.setattr(admission, "PATIENCE", patience)
+    monkeypatch.setattr(admission, "MAX_PAUSE", max_pause)
     alone = threading.Lock()
 
     @workflow(name="test.suspect")

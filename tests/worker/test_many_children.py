@@ -10,7 +10,7 @@ import pytest
 from django_durable import Status, arecv, control, send, workflow, workflow_id
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
-from django_durable.workflows.calls import patience
+from django_durable.workflows.calls import suspension
 from tests.lifecycle.workers import LONGEST, until
 from tests.workflows.calls.test_many_children import ASYNC_WAYS, WAYS
 
@@ -65,8 +65,8 @@ def family(request, transactional_db):
 @pytest.fixture
 def endless_patience(monkeypatch):
     """However slow the machine is, the next child ends in time."""
-    monkeypatch.setattr(patience, "SECONDS_PER_CALL", LONGEST)
-    monkeypatch.setattr(patience, "MAX_SECONDS", 2 * LONGEST)
+    monkeypatch.setattr(suspension, "SECONDS_PER_CALL", LONGEST)
+    monkeypatch.setattr(suspension, "MAX_SECONDS", 2 * LONGEST)
 
 
 def test_a_parent_is_not_replayed_for_each_child_if_they_finish_in_quick_succession(endless_patience, family):

@@ -335,7 +335,7 @@ def test_without_conn_max_age_a_slot_keeps_its_connection_until_it_is_idle(house
     time.sleep(0.1)
     house.run(body)
     assert len(set(seen)) == 1
-    monkeypatch.setattr("django_durable.database.kept.MAX_IDLE", 0)
+    monkeypatch.setattr("django_durable.database.reuse.MAX_IDLE", 0)
     alive = f"SELECT count(*) FROM pg_stat_activity WHERE pid = {seen[0]}"
     until = time.monotonic() + LONGEST
     while ask(alive):
@@ -345,7 +345,7 @@ def test_without_conn_max_age_a_slot_keeps_its_connection_until_it_is_idle(house
 @slots
 def test_only_one_idle_slot_keeps_its_connection_and_later_runs_reuse_it(house, monkeypatch):
     monkeypatch.setattr(pool_threads, "IDLE_CHECK_INTERVAL", 0.01)
-    monkeypatch.setattr("django_durable.database.kept.MAX_IDLE", 10 * LONGEST)
+    monkeypatch.setattr("django_durable.database.reuse.MAX_IDLE", 10 * LONGEST)
     both, seen = threading.Barrier(2, timeout=LONGEST), []
     look = lambda: seen.append(ask("SELECT pg_backend_pid()"))  # noqa: E731
     declare(lambda: [look(), both.wait()]).enqueue_many([((), {})] * 2)

@@ -186,7 +186,7 @@ def test_a_full_worker_calls_others_to_a_run_whose_wake_time_only_it_knows(clock
     occupy(fleet, 1)
     (full,) = fleet.starters
     state = full.poller.timing.queues["default"]
-    state.turn = state.turn._replace(is_first=is_first)
+    state.role = state.role._replace(is_first=is_first)
     wake_at = TransactionNow() + timedelta(seconds=0.5)
     WorkflowFactory.create(status=Status.WAITING, wake_at=wake_at, input="", started_at=Now())
     due = clock.now + 0.5

@@ -24,7 +24,7 @@ from django_durable.admin.display import Links, status_chip, with_query
 from django_durable.admin.runs.filters import calls_to_approve
 from django_durable.admin.runs.steps import STEPS_PER_PAGE, Steps, has_no_own_steps
 from django_durable.core.header_keys import FORMAT_HEADER, TASK_HEADER
-from django_durable.core.options import Options, Storage, Way, list_options
+from django_durable.core.options import CreatedVia, Options, Storage, list_options
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.database.retry import run_in_transaction
@@ -46,7 +46,7 @@ from django_durable.workflows.calls.children import enqueue_unrecorded
 BATCH = 1000  # runs per statement, so that locks are held only briefly
 
 LONGEST_ARGUMENTS = 100_000  # the maximum number of characters that can be edited in a form
-KEPT_HEADERS = (TASK_HEADER, FORMAT_HEADER, *list_options(Way.AGAIN, Storage.HEADER))
+KEPT_HEADERS = (TASK_HEADER, FORMAT_HEADER, *list_options(CreatedVia.AGAIN, Storage.HEADER))
 
 EVENTS = {
     "cancel": gettext_lazy("Cancelled"),
@@ -475,7 +475,7 @@ class RunCommands:
 
     def _start_again(self, arguments: str) -> HttpResponse:
         call = serializer.decode_call(arguments, serializer.NATIVE)
-        kept = {name: getattr(self.run, name) for name in list_options(Way.AGAIN, Storage.COLUMN)}
+        kept = {name: getattr(self.run, name) for name in list_options(CreatedVia.AGAIN, Storage.COLUMN)}
         options = Options(**kept, about=replace_row_keys(self.run, call))
         # Like a fork, the new run joins the original's line of runs that execute one at a time. The "follow"
         # and "replace" deduplication modes are not copied, because they would discard another caller's run.

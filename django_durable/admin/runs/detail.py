@@ -84,7 +84,7 @@ from django_durable.runs.reasons.causes import (
     has_timed_out,
 )
 from django_durable.runs.reasons.suspects import count_suspected_crashes
-from django_durable.runs.reasons.waiting import is_held, why_waiting
+from django_durable.runs.reasons.waiting import awaits_turn, why_waiting
 from django_durable.runs.refusals import STAND_IN, read_facts
 from django_durable.runs.stats import Tally
 from django_durable.runs.tasks import is_adapter_task, is_task
@@ -634,7 +634,7 @@ class RunPage:
         yield _("Kept after success"), (keep := read_keep(run.headers)) and in_words(keep)
         times = {
             _("Created"): run.created_at,
-            _("Scheduled for"): None if is_held(run) else run.delay_until,
+            _("Scheduled for"): None if awaits_turn(run) else run.delay_until,
             _("First started"): history.whole.first_start,
             _("Finished"): run.completed_at,
             _("Deadline"): run.deadline,

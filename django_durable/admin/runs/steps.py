@@ -15,7 +15,7 @@ from django.utils.translation import ngettext
 from django_durable.admin.display import Links, TimeFormat, explain, length, run_chip, short
 from django_durable.admin.runs.timeline import TimelineBar, TimeRange, TimeScale, draw_timeline
 from django_durable.core.record_names import (
-    CURSOR,
+    BATCH_POSITION,
     ENQUEUE_MANY,
     GET_EVENT,
     GIVEN_UP,
@@ -34,7 +34,7 @@ from django_durable.inspection.history import (
     Record,
     RunCall,
     describe_call,
-    parse_cursor,
+    parse_batch_position,
     round_wait,
     to_utc,
 )
@@ -42,7 +42,7 @@ from django_durable.inspection.payloads import Payload, Retries, parse_retries
 from django_durable.models import WorkflowStatus
 from django_durable.payloads.errors import Failure
 from django_durable.runs.reasons.causes import format_time
-from django_durable.runs.reasons.waiting import describe_cursor
+from django_durable.runs.reasons.waiting import describe_batch_position
 from django_durable.runs.tasks import is_adapter_task
 
 STEPS_PER_PAGE = 50
@@ -231,7 +231,7 @@ class Steps:
             self._add_child(row, call, child)
         elif is_wait:
             self._add_wait(row, call)
-        elif call.record and call.name.startswith(CURSOR):
+        elif call.record and call.name.startswith(BATCH_POSITION):
             began, end = call.record.started_at, call.record.completed_at
             row.bars = [TimelineBar(row.begin, end, "wait"), TimelineBar(began, end, "work")]
         elif not row.bars:
@@ -250,8 +250,8 @@ class Steps:
             row.note = _("The run's own code cancelled this call.")
         elif error:
             row.failure = error.failure(self.run.name, name)
-        elif name.startswith(CURSOR):
-            row.note = describe_cursor(cursor) if (cursor := parse_cursor(output)) else ""
+        elif name.startswith(BATCH_POSITION):
+            row.note = describe_batch_position(position) if (position := parse_batch_position(output)) else ""
         elif name == ENQUEUE_MANY:
             row.url = self.links.runs(parent=self.run.pk)
             if output and isinstance(ids := output.parse(), list):

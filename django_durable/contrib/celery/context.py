@@ -50,7 +50,7 @@ class Attempt:
     retry: Message | None = None
     replacement: list[Message] | None = None  # collects the messages that Task.replace() sends
     successors: set[str] = field(default_factory=set)  # the ids of the tasks that follow a success
-    held: list[Callable[[], object]] = field(default_factory=list)  # postponed enqueues of those tasks
+    postponed: list[Callable[[], object]] = field(default_factory=list)  # postponed enqueues of those tasks
 
     is_concluding: bool = False  # whether the task's own code has ended
     outcome: AttemptRecord | BaseException | None = None

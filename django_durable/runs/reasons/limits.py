@@ -238,9 +238,10 @@ def _longest(runs: QuerySet[Any]) -> tuple[str, ...]:
 
 
 def _blocks_itself(scope: Scope, holders: Sequence[dict[str, Any]]) -> bool:
-    """Return whether the runs that hold a limit's slots are deadlocked.
+    """Return whether the runs that fill a limit are deadlocked.
 
-    That is the case if each of them waits only for runs that also hold a slot, or that need one to start.
+    That is the case if each of them waits only for runs that also count toward it, or that it keeps from
+    starting.
     """
     if not 0 < len(holders) <= MAX_EXAMINED:
         return False

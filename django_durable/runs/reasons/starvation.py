@@ -1,4 +1,4 @@
-"""Warns about deadlocks in which parent runs hold all the concurrency slots that their children need."""
+"""Warns about deadlocks in which parent runs fill a concurrency limit that their children need."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _logged: set[tuple[str, str]] = set()  # the (database, limit) pairs that were a
 def warn_about_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
     """Log a warning if `run` could deadlock by waiting for the runs in `awaited`.
 
-    That can happen if they share a concurrency limit, and `run` keeps its slot while it waits. A process
+    That can happen if they share a concurrency limit, and `run` counts toward it while it waits. A process
     reports each limit only once.
     """
     if awaited:
@@ -28,7 +28,7 @@ def warn_about_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
 
 
 def _warn_about_limit(run: Run, awaited: Sequence[str], using: str) -> None:
-    """Log a warning if an awaited run can't start because waiting runs hold all slots of its limit key."""
+    """Log a warning if an awaited run can't start because waiting runs fill its key's limit."""
     if run.limit_key is None or (using, f"limit {run.limit_key}") in _logged:
         return
     same_key = WorkflowStatus.objects.using(using).filter(unindexed(limit_key=run.limit_key), pk__in=awaited)
@@ -36,8 +36,8 @@ def _warn_about_limit(run: Run, awaited: Sequence[str], using: str) -> None:
         if any(reason.cause is Cause.LIMIT_BLOCKS_ITSELF for reason in why_waiting(workflow_id, using)):
             _logged.add((using, f"limit {run.limit_key}"))
             logger.warning(
-                "Run %r will wait forever for %r: both have the limit key %r, and waiting runs hold all of "
-                "its slots. Raise that limit, or start the awaited run without this key.",
+                "Run %r will wait forever for %r: both have the limit key %r, and waiting runs have filled "
+                "its limit. Raise that limit, or start the awaited run without this key.",
                 run.id,
                 workflow_id,
                 run.limit_key,
@@ -46,7 +46,7 @@ def _warn_about_limit(run: Run, awaited: Sequence[str], using: str) -> None:
 
 
 def _warn_about_queue(queue: str, awaited: Sequence[str], using: str) -> None:
-    """Warn of a possible deadlock if a run holds a queue's slot while it awaits a run in the same queue."""
+    """Warn of a possible deadlock if a run counts toward a queue's limit while it awaits a run there."""
     if (using, f"queue {queue}") in _logged:
         return
     concurrency = _get_concurrency_with_waiting(queue, using)

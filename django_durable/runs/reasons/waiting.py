@@ -23,7 +23,7 @@ from django_durable.claims.readers import FrontReader
 from django_durable.claims.usage import UsageCounter
 from django_durable.conf import settings
 from django_durable.core.durations import in_whole_units
-from django_durable.core.record_names import CURSOR
+from django_durable.core.record_names import BATCH_POSITION
 from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp, aware, text_array
@@ -37,11 +37,11 @@ from django_durable.models.pause import (
     list_paused_names,
     select_pauses,
 )
-from django_durable.models.queue import HELD_UNTIL, Turn
+from django_durable.models.queue import AWAITING_TURN, Turn
 from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
 from django_durable.registry import workflows
-from django_durable.runs.checkpoints import Cursor
+from django_durable.runs.checkpoints import BatchPosition
 from django_durable.runs.reasons.causes import AbleWorkers, Cause, Reason, format_error_type, format_time
 from django_durable.runs.reasons.limits import FullLimits, explain_hold, explain_waiting_steps
 from django_durable.runs.stats import queues_at_work
@@ -127,17 +127,17 @@ def why_delayed(run: Any) -> Reason:
     return Reason(cause=Cause.DELAYED, text=text, until=run.delay_until)
 
 
-def is_held(run: Any) -> bool:
+def awaits_turn(run: Any) -> bool:
     """Return whether the run is waiting for its turn among runs that must execute one at a time."""
     # Such a run is stored as delayed, with a marker in place of a real time.
-    return run.delay_until is not None and aware(run.delay_until) == HELD_UNTIL
+    return run.delay_until is not None and aware(run.delay_until) == AWAITING_TURN
 
 
-def why_held(run: Any, using: str) -> Reason:
+def explain_turn(run: Any, using: str) -> Reason:
     """Return a `Reason` that names the run that goes before this one, as with `ordered=True`."""
-    places = Turn.objects.using(using).exclude(state="left")
+    turns = Turn.objects.using(using).exclude(state="left")
     key = Turn.objects.filter(workflow_id=run.pk).order_by("-position").values("key")[:1]
-    first = places.filter(key=key).order_by("state", "position").values_list("workflow_id", flat=True).first()
+    first = turns.filter(key=key).order_by("state", "position").values_list("workflow_id", flat=True).first()
     if first is None or first == run.pk:
         return Reason(cause=Cause.DELAYED, text=_("Due, and waiting for a worker to queue it."))
     text = _("Waiting for its turn. Run %(id)s goes first.") % {"id": first}
@@ -189,19 +189,19 @@ def why_suspended(run: Any, using: str) -> Reason:
 
 def _add_cursor(sleep: Reason, run: Any, using: str) -> Reason:
     """If the run is sleeping inside `in_batches()`, add the loop's progress to the reason for its wait."""
-    records = StepOutput.objects.using(using).filter(workflow_id=run.pk, name__startswith=CURSOR)
+    records = StepOutput.objects.using(using).filter(workflow_id=run.pk, name__startswith=BATCH_POSITION)
     outcome = StepOutput.objects.filter(workflow_id=run.pk, step=OuterRef("step") + 1)
     if (record := records.exclude(Exists(outcome)).first()) is None:
         return sleep
-    progress = describe_cursor(Cursor.loads(record.output))
+    progress = describe_batch_position(BatchPosition.loads(record.output))
     text = _("Pausing between batches: %(progress)s.") % {"progress": progress}
     return replace(sleep, text=f"{text} {sleep.text}")
 
 
-def describe_cursor(cursor: Cursor) -> str:
-    total = cursor.rows if cursor.is_done else max(cursor.total, cursor.rows)
+def describe_batch_position(position: BatchPosition) -> str:
+    total = position.rows if position.is_done else max(position.total, position.rows)
     text = ngettext("%(done)s of %(total)s row done", "%(done)s of %(total)s rows done", total)
-    return text % {"done": f"{cursor.rows:,}", "total": f"{total:,}"}
+    return text % {"done": f"{position.rows:,}", "total": f"{total:,}"}
 
 
 def has_missed_heartbeats(worker: Any, now: datetime) -> bool:
@@ -374,21 +374,21 @@ class WhyWaiting:
         if run.status == Status.PENDING:
             yield from self._while_running(run, pauses)
             return
-        obstacles = list(self._obstacles(run))
+        blockers = list(self._obstacles(run))
         yield from pauses
-        yield from obstacles
+        yield from blockers
         has_woken = run.wake_at is not None and run.wake_at <= run.clock
         if pauses and (run.status == Status.ENQUEUED or has_woken):
             return
         if run.status == Status.ENQUEUED:
-            yield from self._in_line(run, is_held=bool(obstacles))
-        elif is_held(run):
-            yield self._add_cause(why_held(run, self.using))
+            yield from self._in_line(run, is_blocked=bool(blockers))
+        elif awaits_turn(run):
+            yield self._add_cause(explain_turn(run, self.using))
         elif run.status == Status.DELAYED:
             yield why_delayed(run)
         elif has_woken:
             yield from self._explain_steps(run)
-            if not any(obstacle.cause == Cause.PAUSED for obstacle in obstacles):
+            if not any(obstacle.cause == Cause.PAUSED for obstacle in blockers):
                 yield self._explain_woken(run)
         else:
             of_steps = self._explain_steps(run)
@@ -410,11 +410,11 @@ class WhyWaiting:
 
     def _explain_woken(self, run: Any) -> Reason:
         """Explain why a suspended run that is due has not continued."""
-        if run.claim_seq is None:  # It gave up its place in the limits, so it has to be queued again.
+        if run.claim_seq is None:  # It no longer counts toward limits, so it has to be queued again.
             text = _("Due, and waiting for a worker to queue it.")
             return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
         if not self.in_brief and run.queue in self.queues:
-            # It has kept its place in the shared limits, so only those per worker can stop it.
+            # It still counts toward the shared limits, so only those per worker can stop it.
             full = self._get_limits(run.queue).explain_worker_limit(run, self.workers.able(run))
             if obstacle := full or self._position_of_woken(run):
                 return replace(obstacle, text=" ".join([_("Ready to continue."), obstacle.text]))
@@ -437,7 +437,7 @@ class WhyWaiting:
         if missing is not None:
             yield missing
 
-    def _in_line(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
+    def _in_line(self, run: Any, *, is_blocked: bool) -> Iterator[Reason]:
         if run.expires_at is not None and run.expires_at <= run.clock:
             text = _("It has expired and will be cancelled.")
             yield Reason(cause=Cause.EXPIRED, text=text, since=run.expires_at)
@@ -448,7 +448,7 @@ class WhyWaiting:
         full = self._full_limits(run) if run.queue in self.queues else []
         yield from full
         if not self.in_brief:
-            yield from self._position(run, is_blocked=is_held or bool(full))
+            yield from self._position(run, is_blocked=is_blocked or bool(full))
 
     def _get_limits(self, queue: str) -> FullLimits:
         if queue not in self._limits:
@@ -523,7 +523,7 @@ class WhyWaiting:
 def count_stranded_runs(queue: str, using: str) -> Counter[str]:
     """Return {app version: count} for the queue's suspended runs whose version has no live worker.
 
-    Only runs that still occupy a concurrency slot are counted.
+    This leaves out runs that no longer count toward limits.
     """
     waiting = WorkflowStatus.objects.using(using).filter(
         queue=queue, status=Status.WAITING, claim_seq__isnull=False, app_version__isnull=False

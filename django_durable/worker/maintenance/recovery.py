@@ -30,7 +30,7 @@ from django_durable.models.transitions import announce, skipping_refused_runs
 from django_durable.runs.tasks import send_finished_on_commit
 from django_durable.runs.waits import wake_waiters
 from django_durable.signals import executor_lost
-from django_durable.worker.maintenance.culprits import examine_crash
+from django_durable.worker.maintenance.quarantine import examine_crash
 
 BATCH = 200
 LONGEST_PASS = 1.0  # seconds that one pass may take
@@ -208,16 +208,16 @@ def requeue_runs(
 ) -> list[tuple[str, str]]:
     """Requeue a batch of a worker's runs, and return (run id, new status) pairs.
 
-    A run that has lost its worker too often, or is the culprit, is quarantined instead. Call this inside a
-    transaction.
+    A run that has lost its worker too often, or is what kills its workers, is quarantined instead. Call this
+    inside a transaction.
     """
     findings = examine_crash(executor, using, is_simulated=is_simulated)
     params = {
         "executor": executor,
         "batch": batch,
         "max_claims": settings().max_recovery_attempts + 1,
-        "culprits": findings.culprits,
-        "evidence": json.dumps({run: {"evidence": each} for run, each in findings.evidence.items()}),
+        "quarantined": findings.quarantined,
+        "crash_records": json.dumps({run: {"evidence": each} for run, each in findings.records.items()}),
         "refused": list(refused),  # runs to skip, because a signal receiver has rejected the change
     }
     rows = statements.fetch("update_runs_of_crashed", params, using)

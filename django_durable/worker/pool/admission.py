@@ -4,7 +4,7 @@ When one run crashes a worker, all of that worker's runs go back to their old po
 could then be claimed together and crash together until all were quarantined. So a run that has been through
 repeated crashes is a *suspect*, and a worker executes only a few suspects at a time, fewer after each crash.
 After ALONE_AFTER crashes, or on its last attempt, a run is the only suspect in its worker. What follows if it
-crashes again is decided in `worker.maintenance.culprits`.
+crashes again is decided in `worker.maintenance.quarantine`.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ THROUGHPUT_SAMPLE = 0.1  # minimum seconds per sample, because runs end in batch
 EARLY_SAMPLE_RUNS = 100  # While the rate is unknown, a sample ends early after this many runs.
 
 SHRINK = 4  # Each crash divides the number of suspects that may execute together by this factor.
-PATIENCE = 30.0  # seconds for which running suspects may keep the worker from claiming other runs
+MAX_PAUSE = 30.0  # seconds for which running suspects may keep the worker from claiming other runs
 
 
 class Throughput:
@@ -71,11 +71,11 @@ class Suspects:
         self.flush = flush  # commits what has been submitted to the writer
         self.running = running
         self._full_at = 0  # how many suspects were running when their limit was reached
-        self._patient_until = -math.inf
+        self._paused_until = -math.inf
 
     @property
     def allows_claims(self) -> bool:
-        if not self._full_at or time.monotonic() >= self._patient_until:
+        if not self._full_at or time.monotonic() >= self._paused_until:
             return True
         return sum(map(_is_suspect, self.running())) < self._full_at
 
@@ -94,7 +94,7 @@ class Suspects:
             elif count < min(limit, _group_size(run)):
                 count += 1
                 limit = min(limit, _group_size(run))
-                self._patient_until = time.monotonic() + PATIENCE
+                self._paused_until = time.monotonic() + MAX_PAUSE
                 admitted.append(run)
             else:
                 surplus.append(run)
@@ -106,10 +106,10 @@ class Suspects:
 
     def _return_to_queues(self, runs: list[Run]) -> None:
         """Return runs to their queues because too many crash-prone runs are already executing."""
-        if time.monotonic() < self._patient_until:
+        if time.monotonic() < self._paused_until:
             return self.writer.release(runs)
         # The executing suspects are slow, so delay these runs to let the worker claim those behind them.
-        later = Deferred(PATIENCE, forgiven=1, keeps_position=True)
+        later = Deferred(MAX_PAUSE, forgiven=1, keeps_position=True)
         for run in runs:
             self.writer.end(Ending(run.fence, later), lambda was_owned: None)
 

@@ -14,7 +14,7 @@ from contextlib import suppress
 from typing import Any
 
 from django_durable import compat
-from django_durable.database.kept import lend_connections
+from django_durable.database.reuse import release_wanted_connections
 from django_durable.runs.headers import default_context
 from django_durable.worker.pool.threads import SerialExecutor, ThreadPool
 from django_durable.workflows.replay.branches import CHECK_INTERVAL, cancelled_by
@@ -63,11 +63,11 @@ class EventLoop:
                 return await attempt
 
         # The step may need one of this thread's idle database connections, if they are scarce.
-        lend_connections()
+        release_wanted_connections()
         answer = self.submit(await_until_lost())
         # Wait even if the step is cancelled, or it could overlap with what follows, such as the run's undo.
         while not wait([answer], CHECK_INTERVAL).done:
-            lend_connections()
+            release_wanted_connections()
         stop.check()
         return answer.result()
 

@@ -17,9 +17,9 @@ from django.db import Error
 from django_durable.core.header_keys import INTERRUPTIONS_HEADER
 from django_durable.core.obstacles import MAX_INTERRUPTIONS, Obstacle
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run, Waiting
-from django_durable.database.kept import refresh_connections
 from django_durable.database.locks import MAX_BLOCKED
 from django_durable.database.logins import get_lockout
+from django_durable.database.reuse import refresh_connections
 from django_durable.models.executor import OBSTACLES, STUCK_RUNS
 from django_durable.registry import workflows
 from django_durable.runs.writer import Writer
@@ -151,7 +151,7 @@ class Slots:
         self._interrupted: set[Execution] = set()  # Their runs are released once their code has stopped.
         self._unstarted_async: list[Execution] = []
         self._is_loop_blocked = False
-        self._threads = ThreadPool("slot", sync_slots, self._execute, on_step_aside=on_slot_free)
+        self._threads = ThreadPool("slot", sync_slots, self._execute, on_slot_released=on_slot_free)
         self._lock = threading.Lock()
         self._is_open = True
 
@@ -378,7 +378,7 @@ class Slots:
     def _count_free_slots(self, written: int) -> int:
         count = self.active.in_state
         unwritten = count["sync ended"] - min(written, self.sync_slots) - self._count_blocked("sync ended")
-        running = count["sync"] - self._threads.aside
+        running = count["sync"] - self._threads.blocked
         return self._limit(self.sync_slots - running - max(0, unwritten - self.sync_slots))
 
     def _count_blocked(self, *states: ExecutionState) -> int:

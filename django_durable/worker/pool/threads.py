@@ -23,7 +23,7 @@ from django_durable.compat import call_despite_loop
 from django_durable.core.obstacles import Obstacle
 from django_durable.core.run import Run
 from django_durable.database import locks, retry, tenants
-from django_durable.database.kept import (
+from django_durable.database.reuse import (
     IDLE_CHECK_INTERVAL,
     close_idle_connections,
     close_spare_connections,
@@ -63,14 +63,14 @@ class ThreadPool(Generic[T]):
         handle: Callable[[T], object],
         *,
         daemon: bool | None = None,
-        on_step_aside: Callable[[], None] = lambda: None,
+        on_slot_released: Callable[[], None] = lambda: None,
     ) -> None:
         self.name = name
         self.size = size
         self.daemon = daemon
-        self.aside = 0  # the number of threads that are waiting for a lock or a task
-        self._returning: deque[threading.Lock] = deque()  # one for each thread that is waiting for a place
-        self._on_step_aside = on_step_aside
+        self.blocked = 0  # the number of threads that are waiting for a lock or a task
+        self._returning: deque[threading.Lock] = deque()  # one for each thread that is waiting for a slot
+        self._on_slot_released = on_slot_released
         self._handle = handle
         self._waiting: deque[T] = deque()
         self._threads: list[threading.Thread] = []
@@ -87,7 +87,7 @@ class ThreadPool(Generic[T]):
     def absent(self) -> int:
         """The number of waiting threads that temporarily don't count toward the pool's `size`."""
         # Threads that wait for a lock or a task, and those that wait to rejoin the pool afterwards.
-        return self.aside + len(self._returning)
+        return self.blocked + len(self._returning)
 
     def add(self, *items: T) -> bool:
         """Queue the items. Return False if no thread exists or can be started."""
@@ -119,25 +119,25 @@ class ThreadPool(Generic[T]):
 
     def is_full(self) -> bool:
         """Return whether no thread is idle or can be added, so that a new item would have to wait."""
-        return self._count_free_places() + len(self._sleeping) <= 0
+        return self._count_free_slots() + len(self._sleeping) <= 0
 
-    def leave_place(self) -> None:
+    def release_slot(self) -> None:
         with self._lock:
-            self.aside += 1
-        self._fill_place()
-        self._on_step_aside()
+            self.blocked += 1
+        self._fill_slot()
+        self._on_slot_released()
 
-    def take_place(self, timeout: float | None = None) -> None:
-        """Rejoin the pool after `leave_place()`, waiting up to `timeout` seconds for room."""
+    def reacquire_slot(self, timeout: float | None = None) -> None:
+        """Rejoin the pool after `release_slot()`, waiting up to `timeout` seconds for room."""
         granted = threading.Lock()
         with self._lock:
-            has_place = self._count_free_places() > 0 or not self._is_open
-            if not has_place:
+            has_slot = self._count_free_slots() > 0 or not self._is_open
+            if not has_slot:
                 granted.acquire()
                 self._returning.append(granted)
                 if self._sleeping:
                     self._sleeping.pop(0).set()
-            self.aside -= 1
+            self.blocked -= 1
         is_granted = granted.acquire(timeout=-1 if timeout is None else timeout)
         if not is_granted:
             # Continue anyway. The pool exceeds its size until another thread finishes its item.
@@ -145,16 +145,16 @@ class ThreadPool(Generic[T]):
                 if granted in self._returning:
                     self._returning.remove(granted)
 
-    def _count_free_places(self) -> int:
+    def _count_free_slots(self) -> int:
         return self.size - len(self._threads) + self.absent
 
     def _is_crowded(self) -> bool:
-        return bool(self._returning) or self._count_free_places() < 0
+        return bool(self._returning) or self._count_free_slots() < 0
 
-    def _fill_place(self) -> None:
+    def _fill_slot(self) -> None:
         """Resume, wake or start another thread, now that the pool has room for one."""
         with self._lock:
-            if self._returning and self._count_free_places() > 0:
+            if self._returning and self._count_free_slots() > 0:
                 self._returning.popleft().release()
         if self._waiting:
             self._wake_another()
@@ -176,7 +176,7 @@ class ThreadPool(Generic[T]):
             if self._sleeping:
                 self._is_one_waking = True
                 self._sleeping.pop().set()
-            elif self._count_free_places() > 0:
+            elif self._count_free_slots() > 0:
                 self._start_thread()
 
     def _start_thread(self) -> None:
@@ -211,13 +211,13 @@ class ThreadPool(Generic[T]):
                 self._leave(woken)
 
     def _leave(self, woken: threading.Event) -> None:
-        """Remove this thread from the pool, so that another can take its place."""
+        """Remove this thread from the pool, so that another can take its slot."""
         with self._lock:
             self._threads.remove(threading.current_thread())
             if woken in self._sleeping:
                 self._sleeping.remove(woken)
             self._is_one_waking = False  # This may be the thread that was woken.
-        self._fill_place()
+        self._fill_slot()
 
     def _handle_items(self, woken: threading.Event) -> None:
         """On a pool thread, call `handle` with each queued item, and sleep while there are none.
@@ -258,7 +258,7 @@ class ThreadPool(Generic[T]):
 
 
 class ThreadSlot(locks.Slot):
-    """A thread's place in its pool. It decides whether a waiting run gives that up.
+    """A thread's slot in its pool. It decides whether a waiting run gives that up.
 
     The table shows how many runs may wait without a slot, for any reason, before this one keeps its own:
 
@@ -274,9 +274,9 @@ class ThreadSlot(locks.Slot):
     Where the table says "none" for a process, the process doesn't ask: see `RemoteSlot`.
     """
 
-    def __init__(self, pool: ThreadPool[Any], reason: locks.Reason, keeps_process: bool) -> None:
+    def __init__(self, pool: ThreadPool[Any], kind: locks.WaitKind, keeps_process: bool) -> None:
         self._pool = pool
-        self._reason = reason
+        self._kind = kind
         self._keeps_process = keeps_process
         self._context = enclosing_workflow()
         self._has_left = False
@@ -284,31 +284,31 @@ class ThreadSlot(locks.Slot):
 
     @property
     def waiting_per_slot(self) -> float:
-        return self._pool.aside / self._pool.size
+        return self._pool.blocked / self._pool.size
 
     def leave(self) -> int:
         if self._has_left:
             call_despite_loop(close_spare_connections)  # The wait may have opened one again.
-            return self._pool.aside
-        is_for_lock = self._reason is locks.Reason.LOCK
+            return self._pool.blocked
+        is_for_lock = self._kind is locks.WaitKind.LOCK
         may_leave = self._prepare_for_lock() if is_for_lock else self._prepare_for_task()
         if not may_leave:
             return 0
-        self._pool.leave_place()
+        self._pool.release_slot()
         self._has_left = True
-        return self._pool.aside
+        return self._pool.blocked
 
     def come_back(self, timeout: float | None = None) -> None:
         self._withdraw_refusal()
         if self._has_left:
-            self._pool.take_place(timeout)
+            self._pool.reacquire_slot(timeout)
             self._has_left = False
 
     def _prepare_for_lock(self) -> bool:
         """Return whether the run may leave to wait for a lock. If so, its connections are now closed."""
-        if self._pool.aside >= locks.MAX_BLOCKED:
+        if self._pool.blocked >= locks.MAX_BLOCKED:
             return False
-        if self._keeps_process and self._pool.aside >= self._pool.size:
+        if self._keeps_process and self._pool.blocked >= self._pool.size:
             return False
         return close_spare_connections()
 
@@ -322,13 +322,13 @@ class ThreadSlot(locks.Slot):
         keeps_connection = not call_despite_loop(close_spare_connections)
         is_costly = keeps_connection or self._keeps_process
         max_waiting = max(MAX_COSTLY, pool.size) if is_costly else locks.MAX_BLOCKED
-        if pool.aside < max_waiting:
+        if pool.blocked < max_waiting:
             self._withdraw_refusal()
             return True
         if self._refusal is None:
             self._refusal = ExitStack()
             self._refusal.enter_context(self._context.activity.waiting_for(Obstacle.TASK))
-            logger.warning(REFUSED, self._context.run.id, pool.aside, extra={"event": "too_many_waits"})
+            logger.warning(REFUSED, self._context.run.id, pool.blocked, extra={"event": "too_many_waits"})
         return False
 
     def _withdraw_refusal(self) -> None:

@@ -19,7 +19,7 @@ from django_durable.core.retry import Backoff
 from django_durable.database import errors, logins
 from django_durable.database.connections import close_connection, cut, discard_connection
 from django_durable.database.errors import ErrorKind
-from django_durable.database.kept import close_all
+from django_durable.database.reuse import close_all
 from django_durable.database.shortages import is_connection_wanted, requesting_connection
 from django_durable.exceptions.messages import first_line
 from django_durable.worker.signals import Wakeup

@@ -25,7 +25,7 @@ from django_durable.database.notifications import Call
 from django_durable.database.prepared import is_behind_pooler, server_process
 from django_durable.database.shortages import is_connection_wanted
 from django_durable.worker.services.base import Service
-from django_durable.worker.services.team import ALONE, Team, Turn
+from django_durable.worker.services.team import ALONE, ResponseRole, Team
 
 PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
 MAX_WAIT = 4.0  # seconds per wait, because a longer tick would count as stuck
@@ -44,7 +44,7 @@ logger = logging.getLogger("django_durable.worker")
 class Listener(Service):
     """Listens for PostgreSQL notifications, so that the worker learns of new work without polling.
 
-    It calls `on_notification()` with what to check, such as a queue, when it is this worker's turn.
+    It calls `on_notification()` with what to check, such as a queue, when this worker is to answer.
     """
 
     name = "listener"
@@ -52,7 +52,7 @@ class Listener(Service):
     def __init__(
         self,
         using: str,
-        on_notification: Callable[[str, Turn], None] = lambda subject, turn: None,
+        on_notification: Callable[[str, ResponseRole], None] = lambda subject, role: None,
         team: Team | None = None,
     ) -> None:
         self.using = using
@@ -212,12 +212,12 @@ class Listener(Service):
             self._handle(subject, call)
 
     def _handle(self, subject: str, call: Call) -> None:
-        """Answer a notification now if it is this worker's turn, and plan a later check if one is needed."""
+        """Answer a notification now if this worker is called, and plan a later check if one is needed."""
         now = time.monotonic()
         if call.may_drop_next:
             self._unreliable_until = now + notifications.MAX_SILENCE
-        turn = ALONE if subject in notifications.FOR_EVERYONE else self.team.answer(call)
-        if turn is None:
+        role = ALONE if subject in notifications.FOR_EVERYONE else self.team.answer(call)
+        if role is None:
             check_at = now + self.team.get_backup_delay(call)
             if not call.number:  # The same workers were called last time, so this is no second chance.
                 check_at = min(check_at, self._check_at.get(subject, math.inf))
@@ -227,7 +227,7 @@ class Listener(Service):
             self._check_at[subject] = self._unreliable_until
         else:
             self._check_at.pop(subject, None)
-        self.on_notification(subject, turn)
+        self.on_notification(subject, role)
 
     def _wait(self, seconds: float) -> bool:
         """Collect notifications. Return False if none arrived before the timeout or an interrupt."""

@@ -32,8 +32,8 @@ from django_durable.core import formats
 from django_durable.core.stacks import log_stacks
 from django_durable.database import statements
 from django_durable.database.connections import cut
-from django_durable.database.kept import IDLE_CHECK_INTERVAL
 from django_durable.database.locks import report_lock
+from django_durable.database.reuse import IDLE_CHECK_INTERVAL
 from django_durable.database.shortages import close_orphaned_connections, is_connection_wanted
 from django_durable.models import Executor, Queue
 from django_durable.runs.ownership import still_owned

@@ -26,7 +26,7 @@ from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.heartbeat import Heartbeat
 from django_durable.worker.services.listener import CapacityNotifier
 from django_durable.worker.services.strays import AdoptStrayRuns
-from django_durable.worker.services.team import ALONE, CALL_GROWTH, LISTENING_INTERVAL, Turn
+from django_durable.worker.services.team import ALONE, CALL_GROWTH, LISTENING_INTERVAL, ResponseRole
 from django_durable.worker.services.timing import (
     IDLE,
     SOON,
@@ -193,9 +193,9 @@ class Poller:
             found = claimer.queues_with_work(names)
             self.timing.record_poll(claimer, names, found)
             for state in map(states.__getitem__, found):
-                called = state.turn.called if state.leads(team.size) else ALONE.called
+                called = state.role.called if state.leads(team.size) else ALONE.called
                 self.notifier.call(state.queue.name, called * CALL_GROWTH)
-                state.turn = Turn(called, is_first=False)
+                state.role = ResponseRole(called, is_first=False)
                 state.record_backlog()
                 self._wake_on_free_slot = True
         times = [state.get_check_time(team.size) for state in states.values() if not self._can_take(state)]
@@ -210,10 +210,10 @@ class Poller:
     def _can_take(self, state: QueueState) -> bool:
         return self.slots.capacity(state.queue.name) > 0 and self._may_claim
 
-    def notify(self, queue: str | None = None, turn: Turn = ALONE) -> None:
+    def notify(self, queue: str | None = None, role: ResponseRole = ALONE) -> None:
         """Ask the poller to claim new runs from `queue`, or to poll all queues if it is None. Thread-safe."""
         if queue is None or queue in self.served_queues.queues:
-            self.timing.notified[queue] = turn
+            self.timing.notified[queue] = role
             self.wake()
         elif self.served_queues.serves(queue):
             self.served_queues.notify()  # The queue may be new, or no longer paused.

@@ -24,22 +24,22 @@ LISTENING_INTERVAL = 10.0  # seconds between polls while notifications are being
 MAX_PAUSE = 0.25  # seconds; the longest that a worker waits when it has reason to expect work
 BACKUP_DELAYS = (0.25, 0.5, 0.75, 1.0, 1.0, 1.0)  # seconds, for the workers next after those who are called
 CALL_GROWTH = 4  # Each call is for this many times more workers than the last.
-EXTRA_ANSWERS = 4  # how many notifications a worker answers out of turn when free slots seem to be scarce
+EXTRA_ANSWERS = 4  # how many notifications a worker answers uncalled when free slots seem to be scarce
 PRIME = 2**61 - 1
 
 
-class Turn(NamedTuple):
+class ResponseRole(NamedTuple):
     """A worker's part in answering a notification."""
 
     called: int  # how many workers of the team are answering it
     is_first: bool  # whether this one has to call more of them if it can't take all the work
 
 
-ALONE = Turn(1, is_first=True)  # for work that the others may not know of
+ALONE = ResponseRole(1, is_first=True)  # for work that the others may not know of
 
 
 class Team(Service):
-    """Keeps track of the other workers that can do what this one does, and decides whose turn it is.
+    """Keeps track of the other workers that can do what this one does, and decides which of them answer.
 
     `traits` are the options that determine what a worker does, such as its queues. Workers needn't agree on
     who is in the team: one that is unknown to the others only adds an answer, and if a dead one is still
@@ -73,7 +73,7 @@ class Team(Service):
     def size(self) -> int:
         return len(self._others) + 1
 
-    def answer(self, call: Call) -> Turn | None:
+    def answer(self, call: Call) -> ResponseRole | None:
         """Return this worker's part in answering a notification now, or None if that is left to others."""
         position = self._get_position(call)
         self._was_out_of_turn = position >= FIRST_CALLED
@@ -81,7 +81,7 @@ class Team(Service):
             if not (self._extra_answers and self.has_free_slot()):
                 return None
             self._extra_answers -= 1
-        return Turn(call.workers, is_first=position == 0)
+        return ResponseRole(call.workers, is_first=position == 0)
 
     def get_backup_delay(self, call: Call) -> float:
         """Return the seconds after which to answer a notification in case those who were called are dead."""
@@ -91,7 +91,7 @@ class Team(Service):
     def record_claim(self, *, fills_slots: bool) -> None:
         """Note that this worker has claimed runs."""
         # If it is full now, or has got runs that were meant for others, then many others may be full or dead.
-        # It saves time if the few that aren't answer without waiting for their turn.
+        # It saves time if the few that aren't answer without waiting to be called.
         if fills_slots or self._was_out_of_turn:
             self._extra_answers = EXTRA_ANSWERS
 

@@ -25,7 +25,7 @@ from django_durable.models.pause import extract_pauses, list_paused_names, selec
 from django_durable.planner.ordering import StoppedBy
 from django_durable.worker.services.base import FailureLog, Service
 from django_durable.worker.services.listener import Listener
-from django_durable.worker.services.team import ALONE, LISTENING_INTERVAL, MAX_PAUSE, Turn
+from django_durable.worker.services.team import ALONE, LISTENING_INTERVAL, MAX_PAUSE, ResponseRole
 
 REREAD_INTERVAL = 1.0  # seconds between reads of the queues and timers without notifications
 MIN_INTERVAL = 0.005
@@ -217,7 +217,7 @@ class QueueState:
         self._poll_at = 0.0
         self._timer_at = math.inf  # when a suspended run wakes, or a rate limit allows a start
         self._rests_until = -math.inf  # Until then, the worker leaves those timers to its team.
-        self.turn = ALONE  # this worker's part in getting the queue's current work started
+        self.role = ALONE  # this worker's part in getting the queue's current work started
         self.polled_at = -math.inf
         self.readiness = IDLE
         self.made_ready = 0  # runs that this worker has made ready since its last claim began
@@ -243,7 +243,7 @@ class QueueState:
 
     def leads(self, team_size: int) -> bool:
         """Return whether this worker has to call others if it can't take all of the queue's work."""
-        return self.turn.is_first and self.turn.called < team_size
+        return self.role.is_first and self.role.called < team_size
 
     def poll_by(self, instant: float) -> None:
         self._poll_at = min(self._poll_at, instant)
@@ -288,7 +288,7 @@ class QueueState:
         self._expects_runs |= has_work and not self._had_work
         self._had_work = has_work
         if not has_work:
-            self.turn = ALONE
+            self.role = ALONE
             self.stop_claiming()
 
     def record_claim(self, result: ClaimResult) -> None:
@@ -354,7 +354,7 @@ class PollTiming:
         self.served_queues = served_queues
         self.full_polls = FullPolls()
         self.queues: dict[str, QueueState] = {}  # in round-robin order
-        self.notified: dict[str | None, Turn] = {}  # None stands for all queues.
+        self.notified: dict[str | None, ResponseRole] = {}  # None stands for all queues.
         self.team = served_queues.listener.team
         self._idle_until = -math.inf  # A flood of notifications without work is answered only this often.
         self._extra_polls = ExtraPolls()
@@ -401,14 +401,14 @@ class PollTiming:
     def take_notifications(self, claimer: Claimer) -> None:
         """Schedule a claim or a poll for each pending notification of new work."""
         while self.notified:
-            queue, turn = self.notified.popitem()
+            queue, role = self.notified.popitem()
             instant = self._idle_until
             # Another worker calls for runs of any kind. Those that have woken are only found by a poll.
-            names_new_runs = turn.called <= FIRST_CALLED
+            names_new_runs = role.called <= FIRST_CALLED
             for name, state in self.queues.items():
                 if queue not in (name, None):
                     continue
-                state.turn = turn
+                state.role = role
                 has_backlog = state.readiness.has_backlog
                 if name == queue and names_new_runs and (has_backlog or instant <= time.monotonic()):
                     state.start_claiming()
@@ -439,7 +439,7 @@ class PollTiming:
         state.record_claim(result)
         self._idle_until = -math.inf if result.runs else time.monotonic() + SOON
         if not (state.readiness.has_backlog or state.is_at_worker_limit(claimer)):
-            state.turn = ALONE  # Nothing is left for other workers.
+            state.role = ALONE  # Nothing is left for other workers.
         if result.runs:
             self.team.record_claim(fills_slots=result.has_more)
             self._clock_offset = time.monotonic() - result.runs[0].started_us / 1_000_000

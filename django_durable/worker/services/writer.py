@@ -21,7 +21,7 @@ from django.db import Error, InterfaceError, OperationalError
 from django_durable.core.run import Completed, Deferred, Failed, Fence, NoLongerOwned, Outcome, Released
 from django_durable.database.connections import discard_connection
 from django_durable.database.errors import ErrorKind, classify_error
-from django_durable.database.locks import LONG_LOCK, PATIENCE, report_lock
+from django_durable.database.locks import LONG_LOCK, SHORT_LOCK, report_lock
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import OUTAGE_BACKOFF, is_conflict
 from django_durable.database.statements import CHARACTERS_PER_STATEMENT, ROWS_PER_STATEMENT
@@ -73,7 +73,7 @@ class ResultWriter(Writer, Service):
         self.is_waited_for = False  # whether a workflow function may be waiting for one of the writes
         self._queue: deque[Receipt] = deque()
         self._batch: list[Receipt] = []
-        self._held: list[Receipt] = []  # outcomes that wait for a later batch
+        self._delayed: list[Receipt] = []  # outcomes that wait for a later batch
         self._outcomes_due = 0.0
         self._postponed: dict[Fence, Postponed] = {}
         # The errors of writes that a run didn't wait for. Its later writes must not overtake them.
@@ -107,13 +107,13 @@ class ResultWriter(Writer, Service):
         # Copy the dictionary, because other threads call this too.
         postponed = sum(len(each.receipts) for each in self._postponed.copy().values())
         has_reports = self.reporter.due_in == 0
-        return len(self._queue) + len(self._batch) + len(self._held) + postponed + has_reports
+        return len(self._queue) + len(self._batch) + len(self._delayed) + postponed + has_reports
 
     @property
     def due_in(self) -> float:
         """Seconds until there is something to write."""
         due = min((each.due for each in self._postponed.values() if each.receipts), default=math.inf)
-        if self._held:
+        if self._delayed:
             due = min(due, self._outcomes_due)
         return 0.0 if self._queue else min(max(due - time.monotonic(), 0.0), self.reporter.due_in)
 
@@ -128,10 +128,10 @@ class ResultWriter(Writer, Service):
         """
         # Outcomes make a batch much slower, so keep them out of most batches that runs are waiting for.
         # Do so only if the worker has more runs than slots (`is_busy`).
-        holds_outcomes = is_busy and self.is_waited_for and time.monotonic() < self._outcomes_due
+        delays_outcomes = is_busy and self.is_waited_for and time.monotonic() < self._outcomes_due
         self._is_closed = False
         self.is_waited_for = False
-        self._flush(send, holds_outcomes=holds_outcomes)
+        self._flush(send, delays_outcomes=delays_outcomes)
 
     def give_up_at(self, instant: float) -> None:
         """Set the monotonic time at which `finish` stops retrying writes."""
@@ -163,14 +163,14 @@ class ResultWriter(Writer, Service):
         for receipt in left:
             self._finish(receipt, error=Superseded(receipt.fence))
 
-    def _flush(self, send: Send | None = None, *, holds_outcomes: bool = False) -> None:
+    def _flush(self, send: Send | None = None, *, delays_outcomes: bool = False) -> None:
         """Send the writes that are due. After a database error, queue the unsent ones again and raise."""
         self.reporter.write()
         now = time.monotonic()
         recipients = _list_recipients(self._queue.copy()) if self._postponed else ()
-        if not holds_outcomes:
-            self._queue.extendleft(reversed(self._held))
-            self._held = []
+        if not delays_outcomes:
+            self._queue.extendleft(reversed(self._delayed))
+            self._delayed = []
             self._outcomes_due = now + OUTCOME_INTERVAL
         for fence, postponed in self._postponed.items():
             # A run that is waiting for a message takes it in the batch that sends it.
@@ -180,8 +180,8 @@ class ResultWriter(Writer, Service):
         left = len(self._queue)
         while left:
             left -= self._take(left)
-            if holds_outcomes:
-                self._held += filter(_is_success, self._batch)
+            if delays_outcomes:
+                self._delayed += filter(_is_success, self._batch)
                 self._batch = list(filterfalse(_is_success, self._batch))
             try:
                 self._send(self._batch, None if left else send)
@@ -290,7 +290,7 @@ class ResultWriter(Writer, Service):
             longest = max(LOCK_BACKOFF.longest, LOCK_BACKOFF.first * len(self.blocked))
             postponed.due = now + LOCK_BACKOFF._replace(longest=longest).delay(postponed.attempts)
         postponed.receipts.append(receipt)
-        if now - postponed.since > PATIENCE and not receipt.failures:
+        if now - postponed.since > SHORT_LOCK and not receipt.failures:
             receipt.is_blocked = True
             self.blocked.add(receipt.fence)
 

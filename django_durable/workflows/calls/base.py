@@ -23,7 +23,7 @@ from django_durable.exceptions import Superseded, WorkflowNotFound
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.runs.writes import Change, CommittedBefore, Evidence, Write
+from django_durable.runs.writes import Change, CommitCheck, CommittedBefore, Write
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import Operation, Raised, at_once, decoded, raised, replayed
 from django_durable.workflows.replay.task_history import EarlierCall
@@ -211,7 +211,7 @@ def build_change(
         "record_serialization": context.run.serialization,
     }
     step = None if name is None else number
-    return Change(context.fence, statement, {**params, **call}, Evidence.CHECKPOINT, recorded_step=step)
+    return Change(context.fence, statement, {**params, **call}, CommitCheck.CHECKPOINT, recorded_step=step)
 
 
 def build_unrecorded_change(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
@@ -221,13 +221,15 @@ def build_unrecorded_change(context: WorkflowContext, statement: str, params: Ma
     """
     change = build_change(context, step_number() or context.numbering.last, None, statement, params)
     # No record depends on the progress that a body reports.
-    return change._replace(evidence=Evidence.SERVER if current_workflow() is None else Evidence.NONE)
+    return change._replace(
+        commit_check=CommitCheck.SERVER if current_workflow() is None else CommitCheck.NONE
+    )
 
 
 def build_poll(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
     """Build a query that checks for something that a workflow awaits, such as an event or a result."""
     # It only reads, but as a `Change` it can be sent with the worker's next batch of writes.
-    return Change(context.fence, statement, params, Evidence.NONE, is_poll=True)
+    return Change(context.fence, statement, params, CommitCheck.NONE, is_poll=True)
 
 
 def commit_poll(context: WorkflowContext, poll: Change, suspension: Wait | None) -> Any:
@@ -267,7 +269,7 @@ def transact(
         # Locking the run's row first keeps `act` from being called after a cancellation or a takeover.
         # Callers turn this off where that lock order could deadlock.
         if own_row_first:
-            write(Change(context.fence, evidence=Evidence.NONE if record else Evidence.SERVER))
+            write(Change(context.fence, commit_check=CommitCheck.NONE if record else CommitCheck.SERVER))
         with outside_body(context) if record else nullcontext():
             value = act()
         if record is not None:

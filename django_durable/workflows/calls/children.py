@@ -253,16 +253,16 @@ def enqueue_debounced(debounce: Debounce, name: str, options: Options, call: Cal
 
 def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Handle:
     using = routing.for_enqueue(options.queue)
-    held = debounce.deduplication_id(name)
+    deduplication_id = debounce.deduplication_id(name)
     params: dict[str, Any] = {
         **enqueue_runs.run_params(name, options, enqueue_runs.NO_PARENT),
         # Runs of older releases have just the key as their deduplication id.
-        "deduplication_ids": [held, debounce.key],
+        "deduplication_ids": [deduplication_id, debounce.key],
         "period": debounce.period,
         "input": enqueue_runs.encoded(name, call),
     }
     delay = min(debounce.period, debounce.max_wait or debounce.period)
-    own = options.changed(deduplication_id=held, delay=delay, on_duplicate="reject")
+    own = options.changed(deduplication_id=deduplication_id, delay=delay, on_duplicate="reject")
     for attempt in range(1, TRIES + 1):
         moved = statements.fetch("update_debounced", params, using)
         if moved:

@@ -25,9 +25,9 @@ from django_durable.runs.tasks import AnyTaskResult, find_task
 from django_durable.workflows.calls import results
 from django_durable.workflows.calls.base import RunAddress, by_database, find_databases, record_result
 from django_durable.workflows.calls.handle import AnyRun, Handle, get_addresses
-from django_durable.workflows.calls.patience import Patience, get_poll_interval
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
+from django_durable.workflows.calls.suspension import SuspensionDelay, get_poll_interval
 from django_durable.workflows.replay.records import (
     NonBlocking,
     Operation,
@@ -195,7 +195,7 @@ def _wait_first(
         if len(behind) == len(ids):
             return record_result(context, number, WAIT_FIRST, Raised(behind[ids[0]]))
     until = None if timer is None else start_timer(context, timer[0], WAIT_FIRST_TIMER, timer[1])
-    patience = Patience(context)
+    suspension_delay = SuspensionDelay(context)
 
     def poll(_: Wait | None) -> str | dict[str, str] | Wait | Pause:
         found = results.poll_statuses(context, ids) if ids else {}
@@ -206,7 +206,7 @@ def _wait_first(
         if ended:
             results.remember_reading(context, found)
             return ended
-        if patience.lasts([run.status for run in found.values()]):
+        if suspension_delay.lasts([run.status for run in found.values()]):
             return Pause(get_poll_interval(len(found)))
         are_children = all(run.parent == context.run.id for run in found.values())
         return Wait(mailboxes=topics, runs=tuple(ids), children_only=are_children)

@@ -23,8 +23,8 @@ from django_durable.runs.checkpoints import StepNumber
 from django_durable.runs.waits import wake_waiters
 from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
-from django_durable.workflows.calls.patience import get_reply_time
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
+from django_durable.workflows.calls.suspension import get_reply_time
 from django_durable.workflows.calls.task_calls import NO_PAYLOAD, NewCall, record_effects
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_topics

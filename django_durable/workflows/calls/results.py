@@ -30,7 +30,6 @@ from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.reasons.waiting import why_waiting
 from django_durable.workflows.calls.base import add_database_hint, build_poll, commit_poll
-from django_durable.workflows.calls.patience import MANY_CALLS, Patience, get_poll_interval
 from django_durable.workflows.calls.sleep import (
     TIMED_OUT,
     check_timeout,
@@ -38,6 +37,7 @@ from django_durable.workflows.calls.sleep import (
     start_timer,
     wait_for,
 )
+from django_durable.workflows.calls.suspension import MANY_CALLS, SuspensionDelay, get_poll_interval
 from django_durable.workflows.calls.watcher import Remaining, ResultCall, watch
 from django_durable.workflows.faults import check_awaited_error
 from django_durable.workflows.replay.records import (
@@ -217,10 +217,10 @@ def find_runs_behind(
     context.journal.await_children()
     turns = Turn.objects.using(context.using)
     own_key = turns.filter(unindexed(state="current"), workflow_id=context.run.id).values("key")
-    places = turns.filter(
+    waiting_turns = turns.filter(
         unindexed(key__in=own_key, state="waiting"), workflow_id__in=list(filter(statements.is_storable, ids))
     )
-    behind = retry_on_outage(lambda: list(places.values_list("workflow_id", flat=True)), context.using)
+    behind = retry_on_outage(lambda: list(waiting_turns.values_list("workflow_id", flat=True)), context.using)
     return {run: exceptions.InvalidOption(BEHIND % run) for run in behind}
 
 
@@ -317,7 +317,7 @@ def _await_run(
     """
     wait = Wait(runs=(workflow_id,))
     awaited = context.awaited
-    patience = Patience(context)
+    suspension_delay = SuspensionDelay(context)
 
     def poll_alone(suspension: Wait | None) -> RunResult | Wait:
         found = poll_results(
@@ -330,8 +330,8 @@ def _await_run(
         found = poll_statuses(context, siblings)
         check_found([workflow_id], found)
         if not found[workflow_id].has_ended:
-            is_patient = patience.lasts([run.status for run in found.values()])
-            return Pause(get_poll_interval(len(found))) if is_patient else wait
+            keeps_slot = suspension_delay.lasts([run.status for run in found.values()])
+            return Pause(get_poll_interval(len(found))) if keeps_slot else wait
         remember_reading(context, found)
         result = _take_remembered(context, workflow_id)
         return wait if result is None else result

@@ -19,7 +19,7 @@ from django_durable.database import clock
 from django_durable.database.retry import retry_on_outage
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Change
-from django_durable.workflows.calls.patience import get_longest_pause
+from django_durable.workflows.calls.suspension import get_longest_pause
 from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext, required
 from django_durable.workflows.runtime.hooks import observers

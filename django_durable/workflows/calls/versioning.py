@@ -11,7 +11,7 @@ from django_durable.exceptions import ContinuedAsNew
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
 from django_durable.runs.headers import build_restart_headers
-from django_durable.runs.writes import Change, Evidence
+from django_durable.runs.writes import Change, CommitCheck
 from django_durable.workflows.calls.base import record_result
 from django_durable.workflows.replay.records import DurableCall, NonBlocking, at_once
 from django_durable.workflows.runtime.context import WorkflowContext, required
@@ -84,5 +84,5 @@ def restart(context: WorkflowContext, given: ContinuedAsNew) -> Outcome:
     The suspension keeps a run that restarts forever from holding its worker slot.
     """
     params = {"input": given.input, "serialization": given.serialization, "headers": given.headers}
-    context.journal.commit(Change(context.fence, "update_continued_as_new", params, Evidence.DELETION))
+    context.journal.commit(Change(context.fence, "update_continued_as_new", params, CommitCheck.DELETION))
     return Waiting(Wait(until=context.run.started_at, purpose="its next round"))

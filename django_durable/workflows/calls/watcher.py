@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from django_durable.core.run import Wait
 from django_durable.exceptions import Suspended
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.workflows.calls.patience import Patience, get_poll_interval
+from django_durable.workflows.calls.suspension import SuspensionDelay, get_poll_interval
 from django_durable.workflows.runtime.cancellations import Cancellation
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.tasks import LINGER, suspend_soon
@@ -114,7 +114,7 @@ class Watcher:
 
     async def _poll_until_done(self) -> None:
         context = self._context
-        patience = Patience(context)
+        suspension_delay = SuspensionDelay(context)
         while True:
             await self._wait_for_other_branches()
             calls = list(self._callers)
@@ -124,12 +124,12 @@ class Watcher:
             for call in calls:
                 if call.value.done() and call in self._callers:
                     self._release(call)
-                    patience = Patience(context)
+                    suspension_delay = SuspensionDelay(context)
             if not self._callers:
                 return
             if self._has_changed:
                 continue
-            if remaining.wait is None or patience.lasts(remaining.statuses):
+            if remaining.wait is None or suspension_delay.lasts(remaining.statuses):
                 await self._sleep(get_poll_interval(len(calls)))
             else:
                 self._offer_suspension(remaining.wait)

@@ -36,8 +36,8 @@ class Kind(IntEnum):
     STARTED = auto()  # its process id. The call's timeout begins.
     WANTS_CONNECTION = auto()
     STOPS_WAITING = auto()  # for a connection
-    LEAVES_SLOT = auto()  # a Reason
-    WANTS_SLOT = auto()  # that Reason, and the timeout of `Slot.come_back()`
+    LEAVES_SLOT = auto()  # a WaitKind
+    WANTS_SLOT = auto()  # that WaitKind, and the timeout of `Slot.come_back()`
     PAUSES_TIMEOUT = auto()
     RESUMES_TIMEOUT = auto()
     REPORT = auto()  # the Change that stores a value of progress()

@@ -26,10 +26,10 @@ from django.db import Error
 from django_durable import exceptions
 from django_durable.core.obstacles import Obstacle
 from django_durable.database import logins, tenants
-from django_durable.database.kept import close_all, close_spare_connections, lend_connections
-from django_durable.database.locks import Reason, create_slot
+from django_durable.database.locks import WaitKind, create_slot
 from django_durable.database.losses import get_last_disruption
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES
+from django_durable.database.reuse import close_all, close_spare_connections, release_wanted_connections
 from django_durable.database.schemas import run_tenant
 from django_durable.database.shortages import get_oldest_request, requesting_connection
 from django_durable.instrumentation import capture_trace
@@ -37,7 +37,7 @@ from django_durable.payloads import serializer
 from django_durable.payloads.model_references import ReferencePickler
 from django_durable.registry import REUSE, Limits, StepDeclaration
 from django_durable.workflows.faults import Fault, blame_process, report_outage
-from django_durable.workflows.instances.lending import call_with_instances
+from django_durable.workflows.instances.attempt import call_with_instances
 from django_durable.workflows.processes import fork_server
 from django_durable.workflows.processes.channel import (
     ChannelMessage,
@@ -246,7 +246,7 @@ def _repeat_if_interrupted(
 def _sleep(seconds: float, check: Callable[[], None]) -> None:
     until = time.monotonic() + seconds
     while (left := until - time.monotonic()) > 0:
-        lend_connections()
+        release_wanted_connections()
         time.sleep(min(left, CHECK_INTERVAL))
         check()
 
@@ -301,7 +301,7 @@ class ProcessCall:
         self._soft_timeout = target.limits.soft_timeout or math.inf  # infinite once it has been signalled
         self._seconds_used: list[float] = []  # at each pause of the timeouts that hasn't ended
         self._connection_waits: list[ExitStack] = []
-        self._slots = {reason: create_slot(reason, keeps_process=True) for reason in Reason}
+        self._slots = {reason: create_slot(reason, keeps_process=True) for reason in WaitKind}
         self._may_have_left_slot = False
 
     def run(self, pickled: bytes, may_clean_up: Callable[[], bool] | None) -> ProcessEnding:
@@ -310,23 +310,23 @@ class ProcessCall:
         By then the process is back in the pool, or it and its children have exited.
         """
         process = self._process
-        is_kept = False
+        is_reusable = False
         running = [] if self._context is None else self._context.activity.process_calls
         running.append(self)
         try:
-            lend_connections()
+            release_wanted_connections()
             process.call(pickled, self.target.limits, pool.recycling)
             with self._waiting_for(Obstacle.PROCESS):
                 self._wait_for(Kind.STARTED)
             is_on_time = self._wait_for(Kind.READY, Kind.RETIRING)
             if is_on_time:
-                is_kept = self._finish()
+                is_reusable = self._finish()
         except exceptions.Superseded:
             if may_clean_up is not None and Kind.STARTED in self._replies and may_clean_up():
                 self._terminate()
             raise
         finally:
-            if is_kept:
+            if is_reusable:
                 pool.give_back(process)
             else:
                 last_messages = pool.remove(process)
@@ -334,9 +334,9 @@ class ProcessCall:
             running.remove(self)
             for wait in self._connection_waits:
                 wait.close()
-            self._slots[Reason.LOCK].come_back()
-            self._slots[Reason.TASK].come_back(timeout=0)
-        return self._conclude(Exit(0) if is_kept else process.exit, is_late=not is_on_time)
+            self._slots[WaitKind.LOCK].come_back()
+            self._slots[WaitKind.TASK].come_back(timeout=0)
+        return self._conclude(Exit(0) if is_reusable else process.exit, is_late=not is_on_time)
 
     def _wait_for(self, *kinds: Kind, deadline: float = math.inf) -> bool:
         """Handle messages until one of `kinds` arrives or the process exits, and return True.
@@ -361,7 +361,7 @@ class ProcessCall:
                     return False
                 if process.is_reused:  # The process keeps a connection, so this thread gives up its own.
                     close_spare_connections()
-                lend_connections()
+                release_wanted_connections()
         return True
 
     def _handle(self, message: ChannelMessage) -> None:
@@ -380,7 +380,7 @@ class ProcessCall:
             case Kind.LEAVES_SLOT:
                 reason = pickle.loads(message.payload)
                 waiting = self._slots[reason].leave()
-                if waiting or reason is Reason.LOCK:
+                if waiting or reason is WaitKind.LOCK:
                     self._may_have_left_slot = True
                 self._process.send(ChannelMessage(Kind.WAITING_RUNS, b"%d" % waiting))
             case Kind.WANTS_SLOT:

@@ -30,15 +30,15 @@ from django_durable.core.prefork import Recycling
 from django_durable.core.stacks import StackReporter
 from django_durable.database import locks, routing, sessions, tenants
 from django_durable.database.connections import discard_connection
-from django_durable.database.kept import (
+from django_durable.database.losses import record_disruption
+from django_durable.database.reuse import (
     IDLE_CHECK_INTERVAL,
     close_all,
     close_idle_connections,
-    cut_kept_connections,
+    cut_reused_connections,
     has_open_connections,
     refresh_connections,
 )
-from django_durable.database.losses import record_disruption
 from django_durable.database.shortages import close_orphaned_connections, requesting_connection
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
 from django_durable.instrumentation import continue_trace, flush_telemetry
@@ -51,7 +51,7 @@ from django_durable.payloads.model_references import (
 )
 from django_durable.signals import process_started, process_stopping
 from django_durable.workflows.faults import Fault, blame
-from django_durable.workflows.instances.lending import call_with_instances
+from django_durable.workflows.instances.attempt import call_with_instances
 from django_durable.workflows.instances.tracking import tracking_instances
 from django_durable.workflows.processes.channel import (
     ChannelMessage,
@@ -152,8 +152,8 @@ def create_task_slot() -> locks.Slot:
     """Return the `Slot` that the current run can give up while it waits for a task, in any process."""
     worker = _worker_link.get()
     if worker is None or not worker.is_in_main_thread:
-        return locks.create_slot(locks.Reason.TASK)
-    return RemoteSlot(worker, locks.Reason.TASK)
+        return locks.create_slot(locks.WaitKind.TASK)
+    return RemoteSlot(worker, locks.WaitKind.TASK)
 
 
 class CallServer:
@@ -215,7 +215,7 @@ class CallServer:
     def _read_notices(self, *_: object) -> None:
         while (message := self._notices.receive(0)) is not None:
             if message.kind == Kind.FAILOVER:
-                cut_kept_connections(*pickle.loads(message.payload))
+                cut_reused_connections(*pickle.loads(message.payload))
             elif message.kind == Kind.TERMINATE:
                 _termination.request()
 
@@ -284,10 +284,12 @@ class CallServer:
             self._logs.record_keys()
         return started
 
-    def _create_slot(self, reason: locks.Reason, keeps_process: bool) -> locks.Slot:
-        if reason is locks.Reason.LOCK:
+    def _create_slot(self, reason: locks.WaitKind, keeps_process: bool) -> locks.Slot:
+        if reason is locks.WaitKind.LOCK:
             return RemoteSlot(self._worker, reason)
-        return locks.Slot()  # Only the call's own code lends the slot to a task, with `create_task_slot()`.
+        return (
+            locks.Slot()
+        )  # Only the call's own code releases the slot for a task, with `create_task_slot()`.
 
     def _execute(self, call: IsolatedCall, references: list[Reference], started: float) -> bytes:
         """Call the isolated step or task, and return the encoded message that reports its value or error.

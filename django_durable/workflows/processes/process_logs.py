@@ -30,7 +30,7 @@ from django.utils.log import AdminEmailHandler
 from django_durable import compat
 from django_durable.core.task_logs import RepeatedTaskLines
 from django_durable.database import tenants
-from django_durable.database.kept import close_all
+from django_durable.database.reuse import close_all
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.payloads import serializer
 from django_durable.workflows.processes.channel import CHUNK_SIZE, LogLevels

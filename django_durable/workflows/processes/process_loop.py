@@ -12,7 +12,7 @@ from typing import Any
 from asgiref.sync import async_to_sync
 
 from django_durable import compat
-from django_durable.database.kept import lend_connections
+from django_durable.database.reuse import release_wanted_connections
 from django_durable.database.shortages import WaitGuard, is_connection_wanted
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow
@@ -33,7 +33,7 @@ def call_async(
     async def call() -> Any:
         asyncio.get_running_loop().set_default_executor(_get_threads(using, guard))
         ended = asyncio.Event()
-        _lend_main_thread_connections_until(ended)
+        _release_main_thread_connections_until(ended)
         try:
             return await function()
         finally:
@@ -45,15 +45,15 @@ def call_async(
         return async_to_sync(call)()
 
 
-def _lend_main_thread_connections_until(ended: asyncio.Event) -> None:
+def _release_main_thread_connections_until(ended: asyncio.Event) -> None:
     """Close the main thread's idle database connections whenever other code is waiting for a connection.
 
     This check repeats on the event loop until `ended` is set.
     """
     if not ended.is_set():
         if is_connection_wanted() and (main_thread := compat.get_parent_executor()) is not None:
-            main_thread.submit(lend_connections)
-        asyncio.get_running_loop().call_later(CHECK_INTERVAL, _lend_main_thread_connections_until, ended)
+            main_thread.submit(release_wanted_connections)
+        asyncio.get_running_loop().call_later(CHECK_INTERVAL, _release_main_thread_connections_until, ended)
 
 
 @cache

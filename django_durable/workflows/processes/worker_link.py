@@ -9,8 +9,8 @@ import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
-from django_durable.database.kept import close_spare_connections
-from django_durable.database.locks import Reason, Slot
+from django_durable.database.locks import Slot, WaitKind
+from django_durable.database.reuse import close_spare_connections
 from django_durable.workflows.processes.channel import ChannelMessage, Inbox, Kind
 
 
@@ -64,7 +64,7 @@ class WorkerLink:
 class RemoteSlot(Slot):
     """The slot of the worker's thread that waits for this process. That thread's `ThreadSlot` decides."""
 
-    def __init__(self, worker: WorkerLink, reason: Reason) -> None:
+    def __init__(self, worker: WorkerLink, reason: WaitKind) -> None:
         self._worker = worker
         self._reason = reason
         self._has_asked = False
@@ -72,7 +72,7 @@ class RemoteSlot(Slot):
     def leave(self) -> int:
         if self._worker.is_in_fork:
             return 0
-        if self._reason is Reason.LOCK:
+        if self._reason is WaitKind.LOCK:
             is_disconnected = close_spare_connections()
             if not is_disconnected:
                 return 0

@@ -173,7 +173,7 @@ class Fit:
         """Wait until all recorded calls are replayed, and return True. Return False if the replay stalls."""
         assert self._deliveries is not None, "only an async function waits for its replay"
         ahead = self._ahead
-        patience = STALL_POLLS_OF_DRY_RUN if self._journal.host.is_dry_run else STALL_POLLS
+        stall_polls = STALL_POLLS_OF_DRY_RUN if self._journal.host.is_dry_run else STALL_POLLS
         polls = 0
         while self._stop.reason is None:
             while ahead and not self._is_skipped(ahead[0]):
@@ -184,9 +184,9 @@ class Fit:
             await asyncio.sleep(POLL_INTERVAL)
             has_progressed = self._journal.calls != calls or self._deliveries.is_replaying
             polls = 0 if has_progressed else polls + 1
-            if polls == patience and self._deliveries.should_wait_for_lock():
+            if polls == stall_polls and self._deliveries.should_wait_for_lock():
                 polls = 0  # The replay is slow, but it hasn't stalled.
-            if polls and not polls % patience:
+            if polls and not polls % stall_polls:
                 is_busy = self._activity.thread_calls or self._find_busy(ahead)
                 if not is_busy or polls == STALLS * STALL_POLLS:
                     return False

@@ -27,7 +27,7 @@ class LockWait:
     frames: list[FrameType]  # innermost first
     lock_ids: set[int]  # There are several if one lock wraps another.
     is_standard: bool  # whether they are all asyncio's or anyio's
-    is_held: bool = False  # whether a task of the same run is known to hold the lock
+    is_owned_by_run: bool = False  # whether a task of the same run is known to hold the lock
     has_timer: bool = False  # whether the lock is a rate limiter that has set a timer to admit its next task
 
     @property
@@ -49,18 +49,18 @@ class LockWait:
     @property
     def is_own(self) -> bool:
         """Whether the task is probably waiting for another task of the same run."""
-        return self.is_held if self.is_plain_block else self.is_standard and self.is_local
+        return self.is_owned_by_run if self.is_plain_block else self.is_standard and self.is_local
 
 
 def list_lock_waits(branches: Branches) -> list[LockWait]:
     waits = [wait for task in branches.get_unfinished() if (wait := _find_wait(task)) is not None]
     if not waits:
         return []
-    held = set(map(id, _list_entered(branches)))
+    owned = set(map(id, _list_entered(branches)))
     timed = set(map(id, compat.list_callback_owners(asyncio.get_running_loop())))
     for wait in waits:
         if wait.is_standard:
-            wait.is_held = bool(wait.lock_ids & held)
+            wait.is_owned_by_run = bool(wait.lock_ids & owned)
         else:
             wait.has_timer = bool(wait.lock_ids & timed)
     # Some rate limiters call their method wait(), but so do many other objects.

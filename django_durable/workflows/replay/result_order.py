@@ -18,7 +18,7 @@ from dataclasses import dataclass, field
 from heapq import heappop, heappush
 from typing import Any
 
-from django_durable.core.record_names import CURSOR, ENQUEUE, SLEEP, TIMERS
+from django_durable.core.record_names import BATCH_POSITION, ENQUEUE, SLEEP, TIMERS
 from django_durable.runs.checkpoints import StoredCheckpoint, is_before_callbacks
 from django_durable.workflows.replay.branches import Branches, shield_from_anyio
 from django_durable.workflows.replay.locks import LockWait, list_lock_waits, may_hold_a_lock, select_shared
@@ -360,7 +360,7 @@ def _has_ended(row: StoredCheckpoint) -> bool:
     A sleep is recorded at its start, and an atomic step before its `on_commit()` callbacks. If the workflow
     has several tasks, their records are updated at their ends.
     """
-    if row.step < 0 or row.name in TIMERS or row.name.startswith(CURSOR):
+    if row.step < 0 or row.name in TIMERS or row.name.startswith(BATCH_POSITION):
         return False
     if row.name == SLEEP:
         return row.completed_at >= float(row.output or 0) - NEAR

@@ -33,7 +33,7 @@ from django_durable.database.statements import plain_array
 from django_durable.exceptions import Fail
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.fingerprints import LENGTH, Fingerprints, hash_text, number_repeats
-from django_durable.runs.writes import Change, Evidence
+from django_durable.runs.writes import Change, CommitCheck
 from django_durable.workflows.replay.numbering import Numbering, get_branch_name
 from django_durable.workflows.replay.task_enqueues import TaskEnqueues
 from django_durable.workflows.state.journal import Journal
@@ -174,7 +174,7 @@ class TaskHistory:
     def build_mark(self, number: int, **marks: object) -> Change:
         """Build a write that adds `marks` to the `fingerprints` of a checkpoint."""
         params = {"step": number, "marks": json.dumps(marks)}
-        return Change(self._journal.run.fence, "update_step_marks", params, Evidence.NONE)
+        return Change(self._journal.run.fence, "update_step_marks", params, CommitCheck.NONE)
 
     def make_room(self, number: int, name: str) -> None:
         """Set the remaining records aside, unless the one at this number belongs to a call of this name."""
@@ -209,7 +209,7 @@ class TaskHistory:
             "fingerprints": json.dumps(self._path._asdict()),
             "headers": json.dumps({FORMAT_HEADER: EARLIER_CALLS_FORMAT} if has_results else {}),
         }
-        journal.commit(Change(journal.run.fence, "delete_earlier_calls", params, Evidence.DELETION))
+        journal.commit(Change(journal.run.fence, "delete_earlier_calls", params, CommitCheck.DELETION))
         for step in steps:
             del history[step]
         numbering.highest_recorded = max(history, default=0)

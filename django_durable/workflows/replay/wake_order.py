@@ -1,7 +1,7 @@
 """Orders the waits and timers of an async workflow that are all over by the time its run wakes up.
 
 A run may wake late, as during a deploy. If both a message and a deadline have come by then, the earlier one
-must win. So the waits are held back after the replay, and end in the order of the times at which they did.
+must win. So the waits are postponed after the replay, and end in the order of the times at which they did.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ Subject = tuple[str, str, str]  # "message", "event" or "result"; the id of a ru
 
 
 @dataclass(slots=True, eq=False)
-class HeldWait:
+class PostponedWait:
     subjects: list[Subject]
     needs_all: bool
     deadline: float  # infinite unless the call is a sleep or has a timeout that has passed
@@ -44,7 +44,7 @@ class WakeOrder:
         self._branches = branches
         self._timers = timers
         self._schedule = schedule
-        self._held: dict[int, HeldWait] = {}  # by step number
+        self._postponed: dict[int, PostponedWait] = {}  # by step number
         self._ending: set[int] = set()  # the released waits whose results have yet to be delivered
         self._times: dict[Subject, float] = {}  # infinite for what hasn't happened yet
         self._is_reading = False
@@ -65,14 +65,14 @@ class WakeOrder:
         deadlines = [float(row.output or 0) for row in rows if row.name == SLEEP or row.name in TIMERS]
         deadline = min((each for each in deadlines if each <= now), default=math.inf)
         released = asyncio.get_running_loop().create_future()
-        self._held[numbers[0]] = HeldWait(subjects, awaited.needs_all, deadline, released)
+        self._postponed[numbers[0]] = PostponedWait(subjects, awaited.needs_all, deadline, released)
         self._schedule()
         await released
 
     def leave(self, number: int) -> None:
         """Let later waits and timers go ahead, because this call has ended or has to wait after all."""
-        if number in self._held or number in self._ending:
-            self._held.pop(number, None)
+        if number in self._postponed or number in self._ending:
+            self._postponed.pop(number, None)
             self._ending.discard(number)
             self._schedule()
 
@@ -85,28 +85,35 @@ class WakeOrder:
         if self._ending or self._is_reading:
             return False
         overdue = self._timers.overdue
-        first_deadline = min([math.inf, *overdue.values(), *(each.deadline for each in self._held.values())])
+        first_deadline = min(
+            [math.inf, *overdue.values(), *(each.deadline for each in self._postponed.values())]
+        )
         if first_deadline == math.inf or self._journal.stop.is_ending:
             self.is_active = False
-            return self._release(list(self._held), must_end=False)
-        if unknown := {each for wait in self._held.values() for each in wait.subjects} - self._times.keys():
+            return self._release(list(self._postponed), must_end=False)
+        if (
+            unknown := {each for wait in self._postponed.values() for each in wait.subjects}
+            - self._times.keys()
+        ):
             self._is_reading = True
             self._branches.start_background(self._read_times(list(unknown)))
             return False
-        if earlier := [key for key, wait in self._held.items() if self._get_time(wait) <= first_deadline]:
+        if earlier := [
+            key for key, wait in self._postponed.items() if self._get_time(wait) <= first_deadline
+        ]:
             return self._release(earlier)
-        if expired := [key for key, wait in self._held.items() if wait.deadline == first_deadline]:
+        if expired := [key for key, wait in self._postponed.items() if wait.deadline == first_deadline]:
             return self._release(expired[:1])
         self._timers.expire_overdue(min(overdue, key=overdue.__getitem__))
         return True
 
-    def _get_time(self, wait: HeldWait) -> float:
+    def _get_time(self, wait: PostponedWait) -> float:
         choose = max if wait.needs_all else min
         return choose((self._times[subject] for subject in wait.subjects), default=math.inf)
 
     def _release(self, numbers: Sequence[int], *, must_end: bool = True) -> bool:
         for number in numbers:
-            wait = self._held.pop(number)
+            wait = self._postponed.pop(number)
             if not wait.released.done():
                 wait.released.set_result(None)
             if must_end:

@@ -36,7 +36,7 @@ from django_durable.core.run import Run
 from django_durable.exceptions import InsideWorkflow
 from django_durable.registry import workflows
 from django_durable.runs.begun_steps import FIRST_ATTEMPT_MARK
-from django_durable.runs.writes import Change, Evidence
+from django_durable.runs.writes import Change, CommitCheck
 from django_durable.workflows.instances.tracking import note_statement
 from django_durable.workflows.replay.branches import list_awaits
 from django_durable.workflows.replay.locks import LockWait
@@ -424,7 +424,7 @@ def warn_about_arguments(
     if not is_first or context.stop.has_returned:
         return
     entry = {"event": "other_arguments", "step": int(number)}
-    change = Change(context.fence, "update_activity_once", {"entry": json.dumps(entry)}, Evidence.NONE)
+    change = Change(context.fence, "update_activity_once", {"entry": json.dumps(entry)}, CommitCheck.NONE)
     if context.is_async and current_task() is not None:  # Don't block the event loop.
         context.branches.start_background(context.journal.commit_from_loop(change))
     else:

@@ -24,17 +24,17 @@ from django_durable import compat
 from django_durable.core.obstacles import Obstacle
 from django_durable.core.run import Run
 from django_durable.database import routing, tenants
-from django_durable.database.kept import (
+from django_durable.database.retry import remember_outage
+from django_durable.database.reuse import (
     close_all,
     discard_lost_connections,
     has_open_connections,
-    keep_connections,
-    lend_connections,
     refresh_connections,
+    release_wanted_connections,
     reset_connections,
+    reuse_connections,
     share_with_context,
 )
-from django_durable.database.retry import remember_outage
 from django_durable.database.shortages import WaitGuard
 from django_durable.exceptions import DeadlinePassed, StepTimeout, Superseded
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
@@ -97,7 +97,7 @@ def adopt_thread(guard: WaitGuard = guard_connection_wait) -> None:
     Call `clean_up()` after each run.
     """
     _here.guard = guard
-    keep_connections(guard)
+    reuse_connections(guard)
 
 
 def is_adopted() -> bool:
@@ -205,7 +205,7 @@ class Companions(Executor):
             _here.companion = Companion(_here.guard, routing.current_unchecked())
         future: Future[R] = Future()
         _here.companion.calls.put((future, partial(tenants.bind(function), *args, **kwargs)))
-        _lend_connections_until(future, asyncio.get_running_loop())
+        _release_connections_until(future, asyncio.get_running_loop())
         return track_call(future)
 
 
@@ -240,7 +240,7 @@ class Companion:
             try:
                 return self.calls.get(timeout=CHECK_INTERVAL)
             except Empty:
-                lend_connections()  # The run's own thread may be waiting for one.
+                release_wanted_connections()  # The run's own thread may be waiting for one.
 
     def _call(self, function: Callable[[], R]) -> R:
         try:
@@ -251,11 +251,11 @@ class Companion:
             raise
 
 
-def _lend_connections_until(future: Future[Any], loop: asyncio.AbstractEventLoop) -> None:
+def _release_connections_until(future: Future[Any], loop: asyncio.AbstractEventLoop) -> None:
     """Until `future` is done, close this thread's connections whenever another thread needs one."""
     if not future.done() and has_open_connections():
-        compat.call_despite_loop(lend_connections)
-        loop.call_later(CHECK_INTERVAL, _lend_connections_until, future, loop)
+        compat.call_despite_loop(release_wanted_connections)
+        loop.call_later(CHECK_INTERVAL, _release_connections_until, future, loop)
 
 
 def call_on_thread(function: Callable[[], R]) -> R:
@@ -275,7 +275,7 @@ def call_on_thread(function: Callable[[], R]) -> R:
             done, _ = wait([future], CHECK_INTERVAL)
             if done:
                 return future.result()
-            compat.call_despite_loop(lend_connections)
+            compat.call_despite_loop(release_wanted_connections)
 
 
 class ClosingThreads(TrackedThreads):

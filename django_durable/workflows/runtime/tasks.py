@@ -247,7 +247,7 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
     if lock_waits.should_stay(context, shared):
         branches.stays_until = time.monotonic() + LINGER
         return
-    are_private = all(wait.is_held and wait.is_local for wait in blocked)
+    are_private = all(wait.is_owned_by_run and wait.is_local for wait in blocked)
     branches.has_lock_waits = context.host.in_worker and not are_private
     if context.history and not shared:  # Otherwise, the replay may have yet to reach some of its tasks.
         context.fit.check_branches()

@@ -2,7 +2,7 @@
 
 Each call stores up to three checkpoints, so that a retry can delete a failure without losing its position:
 
-* The cursor, or position reached in the rows, under the call's first step number.
+* The position reached in the rows, under the call's first step number.
 * The final row count or the error, under its second step number, n.
 * The failed attempts of the current batch, under -n.
 """
@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 from asgiref.sync import iscoroutinefunction, sync_to_async
 from django.db.models import QuerySet
 
-from django_durable.core.record_names import CURSOR
+from django_durable.core.record_names import BATCH_POSITION
 from django_durable.core.run import Wait, from_microseconds
 from django_durable.core.validators import check_integer
 from django_durable.database.querysets import filter_by_keys
@@ -31,8 +31,8 @@ from django_durable.exceptions.messages import quoted
 from django_durable.models import Queue
 from django_durable.payloads.model_references import Selection
 from django_durable.registry import KEY, Call, StepDeclaration
-from django_durable.runs.checkpoints import Cursor, StepNumber
-from django_durable.runs.writes import Change, Evidence, Write
+from django_durable.runs.checkpoints import BatchPosition, StepNumber
+from django_durable.runs.writes import Change, CommitCheck, Write
 from django_durable.workflows.calls.base import add_headers, outside_body, record_result
 from django_durable.workflows.calls.events import PROGRESS, set_from_step
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
@@ -50,7 +50,7 @@ BREAK = 1.0  # seconds for which it then stays away, because a run that is due g
 RECHECK_AFTER = 10.0  # seconds between calls of `pause_while`, as long as it returns True
 OTHER_DATABASE = (
     "{} is atomic, but the rows are in the database {!r} and the run is in {!r}, so a batch cannot commit "
-    "together with its cursor. Use a queue in the database of the rows, or a step without atomic=True that "
+    "together with its position. Use a queue in the database of the rows, or a step without atomic=True that "
     "is safe to repeat."
 )
 
@@ -96,26 +96,26 @@ def in_batches(
         raise InvalidOption(OTHER_DATABASE.format(bound.step.title, rows.using, context.using))
 
     context.begin_step_or_wait("in_batches()")
-    cursor_number = context.take_number()
-    if cursor_number in context.history or cursor_number in context.journal.begun_steps:
-        context.find(cursor_number, CURSOR + bound.step.name)
+    position_number = context.take_number()
+    if position_number in context.history or position_number in context.journal.begun_steps:
+        context.find(position_number, BATCH_POSITION + bound.step.name)
     if context.numbering.noted:
         # If an async body cancels the call, that is recorded under the call's first number. It must not
-        # replace the cursor.
+        # replace the position.
         context.numbering.noted.clear()
     number, recorded = context.begin_call(bound.step.name, "in_batches()")
     if recorded is not None:
         return records.at_once(lambda: records.replayed(recorded))
-    return BatchLoop(context, cursor_number, number, rows, bound).run(size, seconds, pause_while)
+    return BatchLoop(context, position_number, number, rows, bound).run(size, seconds, pause_while)
 
 
 class BatchLoop:
-    """Processes the batches of one in_batches() call, starting from its saved cursor."""
+    """Processes the batches of one in_batches() call, starting from its saved position."""
 
     def __init__(
         self,
         context: WorkflowContext,
-        cursor_number: StepNumber,
+        position_number: StepNumber,
         number: StepNumber,
         rows: MatchingRows | SelectedRows,
         bound: BoundArguments,
@@ -123,7 +123,7 @@ class BatchLoop:
         self.context = context
         self.rows = rows
         self.bound = bound
-        self.cursor_number = cursor_number
+        self.position_number = position_number
         self.number = number
         self._saw_pause = False
         self._leaves_slot_at = context.activity.began + MAX_TIME_IN_SLOT
@@ -131,15 +131,15 @@ class BatchLoop:
 
     def run(self, size: int, pause: float, pause_while: Callable[[], object] | None) -> Operation:
         context = self.context
-        if recorded := context.history.get(self.cursor_number):
-            cursor = Cursor.loads(recorded.output)
-            if pause and cursor.rows and not cursor.is_done:
+        if recorded := context.history.get(self.position_number):
+            position = BatchPosition.loads(recorded.output)
+            if pause and position.rows and not position.is_done:
                 yield from sleep_until(context, recorded.completed_at + pause)
         else:
             add_headers(context, BATCH_HEADERS)
-            cursor = yield from self._query(self.rows.start)
-            self.save(cursor, context.journal.commit)
-        while not cursor.is_done:
+            position = yield from self._query(self.rows.start)
+            self.save(position, context.journal.commit)
+        while not position.is_done:
             while pause_while is not None:
                 must_pause = yield from self._query(partial(self._ask, pause_while))
                 if not must_pause:
@@ -147,40 +147,42 @@ class BatchLoop:
                 yield from sleep_until(context, database_time(context) + RECHECK_AFTER)
             self.began = time.monotonic()
             # The extra key shows whether another batch follows.
-            found = yield from self._query(partial(self.rows.read_keys, cursor, size + 1))
+            found = yield from self._query(partial(self.rows.read_keys, position, size + 1))
             keys = found[:size]
-            cursor = cursor.advance(keys, is_done=len(found) <= size)
+            position = position.advance(keys, is_done=len(found) <= size)
             if not keys:
-                self.save(cursor, context.journal.commit)
+                self.save(position, context.journal.commit)
             else:
-                result = yield from BatchCall(self, keys, cursor).execute()
+                result = yield from BatchCall(self, keys, position).execute()
                 if isinstance(result, Raised):
                     return result
             context.history.pop(-self.number, None)  # Each batch has all of the step's attempts.
-            if not cursor.is_done:
+            if not position.is_done:
                 yield from self._wait_between_batches(pause)
         context.check_result_wanted(self.number)
-        return record_result(context, self.number, self.bound.step.name, cursor.rows)
+        return record_result(context, self.number, self.bound.step.name, position.rows)
 
-    def save(self, cursor: Cursor, write: Callable[[Change], Any], *, had_failures: bool = False) -> None:
-        """Save `cursor`, the position reached in the rows, and update the run's progress."""
-        fraction = 1 if cursor.is_done else cursor.rows / max(cursor.total, cursor.rows + 1)
+    def save(
+        self, position: BatchPosition, write: Callable[[Change], Any], *, had_failures: bool = False
+    ) -> None:
+        """Save the position reached in the rows, and update the run's progress."""
+        fraction = 1 if position.is_done else position.rows / max(position.total, position.rows + 1)
         set_from_step(PROGRESS, fraction)
         params = {
-            "step": self.cursor_number,
-            "key": self.cursor_number.key,
-            "name": CURSOR + self.bound.step.name,
-            "output": cursor.dumps(),
+            "step": self.position_number,
+            "key": self.position_number.key,
+            "name": BATCH_POSITION + self.bound.step.name,
+            "output": position.dumps(),
             "seconds": time.monotonic() - self.began,
             "attempts_step": -self.number,
-            "used_selection": self.rows.stream if cursor.is_done else None,
+            "used_selection": self.rows.stream if position.is_done else None,
             "queue": self.context.run.queue,
         }
         had_failures = had_failures or -self.number in self.context.history
-        # After a failover, the cursor's row may exist but have lost its latest update. So the writer checks
+        # After a failover, the position's row may exist but have lost its latest update. So the writer checks
         # which server committed the update, instead of looking for the row (see `runs.ownership`).
-        evidence = Evidence.DELETION if had_failures else Evidence.SERVER
-        rows = write(Change(self.context.fence, "insert_cursor", params, evidence))
+        commit_check = CommitCheck.DELETION if had_failures else CommitCheck.SERVER
+        rows = write(Change(self.context.fence, "insert_batch_position", params, commit_check))
         self._saw_pause = rows[0][0]
 
     def _query(self, query: Callable[[], object]) -> Operation:
@@ -225,12 +227,12 @@ class BatchLoop:
 class BatchCall(RecordedStepCall):
     """Calls the step of `in_batches()` for one batch of rows, with retries.
 
-    On success, it saves `cursor`, the position after this batch, instead of the step's result.
+    On success, it saves the position after this batch, instead of the step's result.
     """
 
     is_whole_call = False
 
-    def __init__(self, loop: BatchLoop, keys: list[Any], cursor: Cursor) -> None:
+    def __init__(self, loop: BatchLoop, keys: list[Any], position: BatchPosition) -> None:
         step, args, kwargs = loop.bound
         if step.lacks_idempotency_key((*args, None), kwargs):
             # After a crash, the batch at this position may have other rows, so the key depends on the rows.
@@ -243,7 +245,7 @@ class BatchCall(RecordedStepCall):
             loop.context, loop.number, step, (*args, filter_by_keys(loop.rows.queryset, keys)), kwargs
         )
         self.loop = loop
-        self.cursor = cursor
+        self.position = position
         self._reading_time = time.monotonic() - loop.began
 
     def build_context(self, limit: asyncio.Timeout | None = None) -> StepContext:
@@ -282,11 +284,11 @@ class BatchCall(RecordedStepCall):
             self.write_result(write, None)
 
     def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
-        self.loop.save(self.cursor, write, had_failures=self.has_recorded_attempts)
-        return self.cursor.dumps()
+        self.loop.save(self.position, write, had_failures=self.has_recorded_attempts)
+        return self.position.dumps()
 
     def build_lookup(self) -> Change:
-        return Change(self.context.fence, "select_step", {"step": self.loop.cursor_number})
+        return Change(self.context.fence, "select_step", {"step": self.loop.position_number})
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
         return None if error is None else super().finish(None, error)

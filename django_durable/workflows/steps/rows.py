@@ -18,10 +18,10 @@ from django_durable.models import StreamEntry
 from django_durable.payloads.imports import find_stored
 from django_durable.payloads.model_labels import get_model
 from django_durable.payloads.model_references import Selection
-from django_durable.runs.checkpoints import Cursor
+from django_durable.runs.checkpoints import BatchPosition
 from django_durable.workflows.runtime.context import WorkflowContext
 
-BATCH_HEADERS = {FORMAT_HEADER: 3}  # Older workers can't read a cursor or a selection.
+BATCH_HEADERS = {FORMAT_HEADER: 3}  # Older workers can't read a position or a selection.
 KEYS_PER_ENTRY = 1000  # A selection is stored as a stream of lists with this many keys.
 SELECTION_IS_GONE = (
     "This run does not have the selection of {} rows. A selection belongs to the run that was enqueued with "
@@ -102,14 +102,14 @@ class MatchingRows:
         self.using = self.queryset.db
         self._keys = list_keys(self.queryset)
 
-    def start(self) -> Cursor:
+    def start(self) -> BatchPosition:
         last = self._keys.last()
         total = 0 if last is None else count_or_estimate(self._keys.filter(pk__lte=last))
-        return Cursor(total=total, last=last, is_done=last is None)
+        return BatchPosition(total=total, last=last, is_done=last is None)
 
-    def read_keys(self, cursor: Cursor, count: int) -> list[Any]:
-        after = {"pk__gt": cursor.after} if cursor.rows else {}
-        return list(self._keys.filter(pk__lte=cursor.last, **after)[:count])
+    def read_keys(self, position: BatchPosition, count: int) -> list[Any]:
+        after = {"pk__gt": position.after} if position.rows else {}
+        return list(self._keys.filter(pk__lte=position.last, **after)[:count])
 
 
 class SelectedRows:
@@ -136,14 +136,14 @@ class SelectedRows:
         rows = model._base_manager.all()
         return (rows if type(rows) is kind else kind(model)).using(self.using).order_by("pk")
 
-    def start(self) -> Cursor:
-        return Cursor(total=self.selection.count)
+    def start(self) -> BatchPosition:
+        return BatchPosition(total=self.selection.count)
 
-    def read_keys(self, cursor: Cursor, count: int) -> list[Any]:
-        first, skipped = divmod(cursor.rows, KEYS_PER_ENTRY)
-        entries = self._entries.filter(position__range=(first, (cursor.rows + count - 1) // KEYS_PER_ENTRY))
+    def read_keys(self, position: BatchPosition, count: int) -> list[Any]:
+        first, skipped = divmod(position.rows, KEYS_PER_ENTRY)
+        entries = self._entries.filter(position__range=(first, (position.rows + count - 1) // KEYS_PER_ENTRY))
         keys = [key for entry in entries for key in json.loads(entry or "[]")][skipped : skipped + count]
-        if len(keys) < min(count, cursor.total - cursor.rows):
+        if len(keys) < min(count, position.total - position.rows):
             raise Fail(SELECTION_IS_GONE.format(self.selection.model))
         return keys
 

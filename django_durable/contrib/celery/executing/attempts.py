@@ -182,8 +182,8 @@ def _conclude(attempt: Attempt, request: dict[str, Any], state: str, value: Any)
         ending = {"state": state, "result": None}
     else:
         raise value  # Celery has not been told, because the engine may repeat the attempt.
-    if attempt.held:  # The task itself has sent its successors.
-        outcomes.commit(attempt, ending, writes=attempt.held)
+    if attempt.postponed:  # The task itself has sent its successors.
+        outcomes.commit(attempt, ending, writes=attempt.postponed)
     return ending
 
 

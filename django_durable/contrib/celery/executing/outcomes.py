@@ -98,7 +98,7 @@ def describe_success(attempt: Attempt, value: Any) -> AttemptRecord:
 
 
 def _commit_success(attempt: Attempt, backend: Any, value: Any, request: Any, store_result: bool) -> None:
-    ending, writes, result = describe_success(attempt, value), list(attempt.held), None
+    ending, writes, result = describe_success(attempt, value), list(attempt.postponed), None
     store_result = store_result and not isinstance(backend, DisabledBackend)
     if not (store_result or writes or request.chord or request.errbacks):
         attempt.outcome = ending  # Nothing depends on it, so the worker records it in its next batch.

@@ -65,7 +65,7 @@ def send(message: Message) -> None:
     """Enqueue a message that Celery has published.
 
     Messages that continue the current task (its retry, replacement, callbacks or next task in a chain) are
-    held back instead, so that they take effect only when the task's outcome is recorded.
+    postponed instead, so that they take effect only when the task's outcome is recorded.
     """
     attempt = current_attempt.get()
     if attempt is None:
@@ -76,7 +76,7 @@ def send(message: Message) -> None:
     elif attempt.replacement is not None:
         attempt.replacement.append(message)
     elif attempt.outcome is None and message.id in attempt.successors:
-        attempt.held.append(partial(enqueue, message, attempt.key, integration.insert_run))
+        attempt.postponed.append(partial(enqueue, message, attempt.key, integration.insert_run))
     else:
         _enqueue_for_task(message, attempt.key)
 

@@ -28,7 +28,7 @@ T = TypeVar("T")
 SHORTEST_PAUSE = 0.001
 LONGEST_PAUSE = 0.1
 PAUSE_SHARE = 0.25
-# A task that has lent its slot opens a connection for each read. This limits them for the whole worker.
+# A task that has released its slot opens a connection for each read. This limits them for the whole worker.
 CONNECTIONS_PER_SECOND = 50
 # After this many seconds a task continues without a slot, because the borrower may be waiting for its lock.
 MAX_WAIT_FOR_SLOT = 5.0
@@ -71,7 +71,9 @@ class ResultWait:
         self._on_interval = on_interval
         self._is_in_transaction = has_atomic_block()
         self._slot = integration.create_task_slot()
-        self._lenders = 0  # how many of the worker's runs have lent their slots; 0 unless this one has
+        self._blocked_runs = (
+            0  # how many of the worker's runs have released their slots; 0 unless this one has
+        )
 
     def __enter__(self) -> Self:
         return self
@@ -83,7 +85,7 @@ class ResultWait:
     def seconds_left(self) -> float:
         return max(self._deadline - time.monotonic(), 0)
 
-    def lend_slot(self) -> None:
+    def release_slot(self) -> None:
         """Let other runs use the waiting task's worker slot, unless the wait has only just begun.
 
         Celery calls this between polls for the result, as its `on_interval` callback.
@@ -91,7 +93,7 @@ class ResultWait:
         if self._on_interval is not None:
             self._on_interval()
         if time.monotonic() - self._began >= LONGEST_PAUSE:
-            self._lenders = self._slot.leave()
+            self._blocked_runs = self._slot.leave()
             self._close_connections()
 
     def pause(self) -> None:
@@ -100,19 +102,19 @@ class ResultWait:
         Unlike Celery's fixed polling interval, the sleep grows longer during the wait. Meanwhile, other runs
         may use the waiting task's worker slot.
         """
-        self.lend_slot()
+        self.release_slot()
         if not self.seconds_left:
             if self._is_in_transaction:
                 raise TimeoutInTransaction(WAIT_IN_TRANSACTION)
             raise exceptions.TimeoutError("The operation timed out.")
         waited = time.monotonic() - self._began
         seconds = min(max(waited * PAUSE_SHARE, SHORTEST_PAUSE), LONGEST_PAUSE)
-        time.sleep(min(seconds + self._lenders / CONNECTIONS_PER_SECOND, self.seconds_left))
+        time.sleep(min(seconds + self._blocked_runs / CONNECTIONS_PER_SECOND, self.seconds_left))
 
     def iterate(self, results: Iterable[T]) -> Iterator[T]:
         """Yield the results of a Celery group as they arrive.
 
-        If the calling task lent its worker slot to other runs while waiting, reclaim it before each yield.
+        If the calling task released its worker slot while waiting, reclaim it before each yield.
         """
         with self:
             for each in results:
@@ -123,11 +125,11 @@ class ResultWait:
         try:
             self._close_connections()
         finally:
-            self._lenders = 0
+            self._blocked_runs = 0
             self._slot.come_back(0 if is_urgent else min(self.seconds_left, MAX_WAIT_FOR_SLOT))
 
     def _close_connections(self) -> None:
-        if self._lenders:  # The run that has the slot needs the connection too.
+        if self._blocked_runs:  # The run that has the slot needs the connection too.
             integration.call_despite_loop(integration.close_spare_connections)
 
 
@@ -136,11 +138,13 @@ class OtherBackend(Proxy):  # type: ignore[misc]
 
     def wait_for_pending(self, awaited: Any, on_interval: Any = None, **options: Any) -> Any:
         with ResultWait(options.get("timeout"), on_interval) as wait:
-            return self._get_current_object().wait_for_pending(awaited, on_interval=wait.lend_slot, **options)
+            return self._get_current_object().wait_for_pending(
+                awaited, on_interval=wait.release_slot, **options
+            )
 
     def iter_native(self, awaited: Any, on_interval: Any = None, **options: Any) -> Iterator[Any]:
         wait = ResultWait(options.get("timeout"), on_interval)
-        results = self._get_current_object().iter_native(awaited, on_interval=wait.lend_slot, **options)
+        results = self._get_current_object().iter_native(awaited, on_interval=wait.release_slot, **options)
         return wait.iterate(results)
 
 

@@ -9,7 +9,7 @@
 --   locks      nothing
 --   returns    queue, concurrency, whether it is paused, runs in the backlog, running runs, runs in flight, id of the
 --              next run, id of the oldest run, how long that run has waited, id of the first queued run
-SELECT q.name, q.concurrency, q.paused_at IS NOT NULL, waiting.count, running.count, held.count,
+SELECT q.name, q.concurrency, q.paused_at IS NOT NULL, waiting.count, running.count, in_flight.count,
     coalesce(heads.next_id, first.id, (SELECT w.id FROM ({{woken_runs q.name}}) AS w LIMIT 1)),
     heads.oldest_id, statement_timestamp() - heads.since, coalesce(heads.queued_id, first.id)
 FROM (
@@ -36,7 +36,7 @@ CROSS JOIN LATERAL (
         SELECT FROM durable_workflow_status AS w
         WHERE w.queue = q.name AND w.claim_seq IS NOT NULL LIMIT %(most)s
     ) AS flight
-) AS held
+) AS in_flight
 CROSS JOIN LATERAL (
     SELECT count(*) AS count
     FROM (

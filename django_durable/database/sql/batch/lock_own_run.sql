@@ -5,11 +5,11 @@
 --   returns    the same as lock_writers
 WITH checked AS MATERIALIZED (SELECT {{lost_commits}} AS lost),
 writers AS MATERIALIZED (
-    SELECT %(id)s::text AS id, owned.*, checked.lost <> '{}' AS is_lost, owned.is_held IS NULL AS is_superseded
+    SELECT %(id)s::text AS id, owned.*, checked.lost <> '{}' AS is_lost, owned.is_locked IS NULL AS is_superseded
     FROM checked
     LEFT JOIN LATERAL (
         -- The reference to `checked` makes the check come before the lock.
-        SELECT checked.lost IS NOT NULL AS is_held, w.executor_id
+        SELECT checked.lost IS NOT NULL AS is_locked, w.executor_id
         FROM durable_workflow_status AS w
         WHERE w.id = %(id)s::text AND w.claim_token = %(token)s
         FOR NO KEY UPDATE

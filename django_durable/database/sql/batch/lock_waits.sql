@@ -11,12 +11,12 @@ WITH {{conditions}}, locked AS MATERIALIZED (
         -- The publisher of an event may not exist yet.
         WHEN 'event' THEN (SELECT true {{run_by_id c.id}} FOR SHARE SKIP LOCKED)
             OR (SELECT true {{run_by_id c.id}}) IS NULL
-    END AS is_held
+    END AS is_locked
     FROM conditions AS c
 ), marked AS (
     UPDATE durable_workflow_status AS w
     SET awaited = true
-    WHERE w.id = ANY(ARRAY(SELECT locked.id FROM locked WHERE locked.kind = 'result' AND locked.is_held))
+    WHERE w.id = ANY(ARRAY(SELECT locked.id FROM locked WHERE locked.kind = 'result' AND locked.is_locked))
         AND NOT w.awaited AND num_nonnulls(w.completed_at) = 0
 )
-SELECT set_config('durable.blocked', ARRAY(SELECT waiter FROM locked WHERE is_held IS NOT TRUE)::text, true) IS NULL
+SELECT set_config('durable.blocked', ARRAY(SELECT waiter FROM locked WHERE is_locked IS NOT TRUE)::text, true) IS NULL

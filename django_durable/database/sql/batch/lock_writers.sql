@@ -7,12 +7,12 @@
 WITH checked AS MATERIALIZED (SELECT {{lost_commits}} AS lost),
 writers AS MATERIALIZED (
     SELECT given.id, given.ends, owned.*, given.id = ANY(checked.lost) AS is_lost,
-        owned.is_held IS NULL AND (SELECT true {{run_of_given}}) IS NULL AS is_superseded
+        owned.is_locked IS NULL AND (SELECT true {{run_of_given}}) IS NULL AS is_superseded
     FROM checked
     CROSS JOIN unnest(%(ids)s::text[], %(tokens)s::uuid[], %(ends)s::boolean[]) AS given (id, token, ends)
     LEFT JOIN LATERAL (
         -- The reference to `checked` makes the check come before the lock.
-        SELECT checked.lost IS NOT NULL AS is_held, w.awaited, w.executor_id {{run_of_given}}
+        SELECT checked.lost IS NOT NULL AS is_locked, w.awaited, w.executor_id {{run_of_given}}
         FOR NO KEY UPDATE SKIP LOCKED
     ) AS owned ON true
 ), {{begin_batch}},

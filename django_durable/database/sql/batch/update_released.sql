@@ -4,7 +4,7 @@
 --   planner    no sorts
 --   locks      nothing new
 --   returns    the ids of the returned runs
-WITH place AS MATERIALIZED (
+WITH entering AS MATERIALIZED (
     SELECT owned.*
     FROM unnest(%(ids)s::text[], %(tokens)s::uuid[]) AS given (id, token)
     CROSS JOIN LATERAL (SELECT w.ctid AS address, w.seq {{run_of_given}} LIMIT 1) AS owned
@@ -16,6 +16,6 @@ SET {{enqueued_columns}}, started_at = NULL, claim_seq = NULL, claims = greatest
     expires_at = CASE
         WHEN (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = w.id LIMIT 1) IS NULL THEN w.expires_at
     END
-FROM place
-WHERE w.ctid = place.address
+FROM entering
+WHERE w.ctid = entering.address
 RETURNING w.id

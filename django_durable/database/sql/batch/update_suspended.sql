@@ -39,7 +39,7 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
         claim_seq = CASE
             WHEN (SELECT q.waiting_holds_slot FROM durable_queue AS q WHERE q.name = w.queue) IS NOT FALSE
             THEN w.claim_seq
-            -- Keep the slot if a step is waiting for a rate limit and the run's own key is rate-limited. Claiming the
+            -- Keep counting if a step is waiting for a rate limit and the run's own key is rate-limited. Claiming the
             -- run again would count as a start, and could use up the start that the step needs every time.
             WHEN (
                 SELECT true FROM durable_rate_waiter AS t WHERE t.workflow_id = w.id AND {{waiter_is_timely}} LIMIT 1

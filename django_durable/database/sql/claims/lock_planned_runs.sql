@@ -7,7 +7,7 @@ WITH bounded AS MATERIALIZED (
 ), locked AS MATERIALIZED (
     SELECT w.id, w.status, w.queue, w.expires_at, w.app_version
     FROM durable_workflow_status AS w
-    WHERE w.id = ANY(%(ids)s::text[]) AND EXISTS (SELECT FROM bounded) AND {{is_not_held}}
+    WHERE w.id = ANY(%(ids)s::text[]) AND EXISTS (SELECT FROM bounded) AND {{awaits_no_commit}}
     FOR NO KEY UPDATE SKIP LOCKED
 )
 SELECT w.id FROM locked AS w WHERE w.status = 'ENQUEUED' AND w.queue = %(queue)s AND {{may_start_now}}

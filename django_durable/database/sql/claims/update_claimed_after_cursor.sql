@@ -21,7 +21,7 @@ WITH plain AS MATERIALIZED (
 ), free AS MATERIALIZED (
     SELECT w.ctid AS tid
     FROM durable_workflow_status AS w
-    WHERE w.ctid = ANY(ARRAY(SELECT seen.tid FROM seen)) AND w.status = 'ENQUEUED' AND {{is_not_held}}
+    WHERE w.ctid = ANY(ARRAY(SELECT seen.tid FROM seen)) AND w.status = 'ENQUEUED' AND {{awaits_no_commit}}
         AND NOT EXISTS (SELECT FROM seen WHERE {{has_limit_or_hold seen.limit_key}})
     ORDER BY w.rank, w.line
     LIMIT {{slots_left}}

@@ -22,7 +22,7 @@ WITH plain AS MATERIALIZED (
     SELECT w.ctid, w.limit_key
     FROM durable_workflow_status AS w
     WHERE w.queue = %(queue)s AND w.line IS NOT NULL AND {{may_start_now}} AND EXISTS (SELECT FROM plain)
-        AND {{before_woken}} AND {{is_not_held}}
+        AND {{before_woken}} AND {{awaits_no_commit}}
     ORDER BY w.rank, w.line
     LIMIT {{slots_left}}
     FOR NO KEY UPDATE SKIP LOCKED

@@ -26,7 +26,7 @@ WITH fits AS MATERIALIZED (
 ), locked AS MATERIALIZED (
     SELECT w.ctid, w.id, w.status, w.queue, w.expires_at, w.app_version
     FROM durable_workflow_status AS w
-    WHERE w.id = ANY(%(ids)s::text[]) AND EXISTS (SELECT FROM fits) AND {{is_not_held}}
+    WHERE w.id = ANY(%(ids)s::text[]) AND EXISTS (SELECT FROM fits) AND {{awaits_no_commit}}
     FOR NO KEY UPDATE SKIP LOCKED
 ), whole AS MATERIALIZED (
     SELECT array_agg(w.ctid) AS tids, {{claim_settings}}

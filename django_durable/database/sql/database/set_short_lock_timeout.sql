@@ -1,4 +1,4 @@
--- Make the package's next statements give up on a lock after database.locks.PATIENCE. set_plans_as_before undoes it.
+-- Make the package's next statements give up on a lock after database.locks.SHORT_LOCK. set_plans_as_before undoes it.
 --   indexes    none
 --   planner    long-lived
 --   locks      nothing

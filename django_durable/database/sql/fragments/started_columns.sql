@@ -1,4 +1,4 @@
--- The columns that a claim sets. A woken run keeps its slot in the limits, and a deadline is never extended.
+-- The columns that a claim sets. A woken run still counts toward its limits, and a deadline is never extended.
 status = 'PENDING', claim_token = %(token)s, cancelled_claim = NULL, executor_id = %(executor)s,
     claim_seq = coalesce(w.claim_seq, nextval('durable_claim_seq')), claims = w.claims + 1, started_at = clock_timestamp(),
     deadline = least(w.deadline, clock_timestamp() + make_interval(secs => extract(epoch FROM w.timeout)::float8)),

@@ -95,7 +95,7 @@ WITH asleep AS MATERIALIZED (
         AND w.updated_at < w.started_at + interval '1 millisecond' AND age(w.xmin) < scope.age
     )
 ), wrong_slot AS (
-    -- a suspended run may or may not hold a slot, depending on its queue
+    -- a suspended run may or may not count toward limits, depending on its queue
     SELECT w.id
     FROM durable_workflow_status AS w
     WHERE w.status <> 'WAITING' AND CASE
@@ -103,10 +103,10 @@ WITH asleep AS MATERIALIZED (
         ELSE w.claim_seq IS NOT NULL AND w.executor_id IS NULL
     END
 ), lost_turn AS (
-    -- A held run is waiting, and its key has a current run, whose end is a change, or a change that is yet to be checked.
+    -- An ordered run awaits its turn, and its key has a current run, whose end is a change, or a change that is yet to be checked.
     SELECT w.id
     FROM durable_workflow_status AS w
-    WHERE w.delay_until = {{held_until}}
+    WHERE w.delay_until = {{awaiting_turn}}
         AND NOT EXISTS (SELECT FROM durable_turn AS t WHERE t.workflow_id = w.id AND t.state = 'waiting')
     UNION ALL
     SELECT unnest(array_agg(t.workflow_id))

@@ -43,7 +43,7 @@ FROM (
         )
         LIMIT 1
     ) AS w
-    WHERE w.delay_until = {{held_until}}
+    WHERE w.delay_until = {{awaiting_turn}}
 ) AS due
 WHERE due.queue NOT IN (TABLE paused)
 ORDER BY due.queue, due.since

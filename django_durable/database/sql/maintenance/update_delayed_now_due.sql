@@ -11,13 +11,13 @@ WITH due AS MATERIALIZED (
     ORDER BY w.delay_until
     LIMIT %(batch)s
     FOR UPDATE SKIP LOCKED
-), place AS MATERIALIZED (
+), entering AS MATERIALIZED (
     SELECT ordered.id, coalesce(ordered.seq, nextval('durable_line_seq')) AS seq
     FROM (SELECT * FROM due ORDER BY due.delay_until, due.id) AS ordered
 )
 UPDATE durable_workflow_status AS w
 SET {{enqueued_columns}}, due_at = w.delay_until,
     deduplication_id = CASE WHEN w.headers @> '{"bounces": true}' THEN NULL ELSE w.deduplication_id END
-FROM place
-WHERE w.id = ANY(ARRAY[place.id]) AND w.status || '' = 'DELAYED'
+FROM entering
+WHERE w.id = ANY(ARRAY[entering.id]) AND w.status || '' = 'DELAYED'
 RETURNING w.id, w.queue, w.status

@@ -4,7 +4,7 @@
 --   indexes    durable_turn_changed; durable_turn_order, four seeks per key; durable_turn_pkey,
 --              durable_workflow_status_pkey
 --   planner    no sorts
---   locks      SKIP LOCKED on the first runs and on the places; lock_turns must come first
+--   locks      SKIP LOCKED on the first runs and on their rows in durable_turn; lock_turns must come first
 --   returns    the number of changes that it has dealt with; the lowest position of each ordered key, as JSON; the server
 WITH changed AS MATERIALIZED (
     SELECT t.key, t.change_seq, CASE WHEN t.state <> 'left' THEN t.position END AS position
@@ -41,10 +41,10 @@ WITH changed AS MATERIALIZED (
     FROM (SELECT DISTINCT ON (firsts.key) * FROM firsts ORDER BY firsts.key, firsts.state, firsts.position) AS head
     WHERE head.state = 'waiting'
 ), locked AS MATERIALIZED (
-    SELECT heads.workflow_id, heads.last_change, run.is_held
+    SELECT heads.workflow_id, heads.last_change, run.awaits_turn
     FROM heads
     LEFT JOIN LATERAL (
-        SELECT w.delay_until IS NOT DISTINCT FROM {{held_until}} AS is_held
+        SELECT w.delay_until IS NOT DISTINCT FROM {{awaiting_turn}} AS awaits_turn
         FROM durable_workflow_status AS w, durable_turn AS t
         WHERE w.id = heads.workflow_id AND t.workflow_id = heads.workflow_id
             -- The run may have been cancelled, or resumed at the back, since the snapshot.
@@ -54,32 +54,32 @@ WITH changed AS MATERIALIZED (
 ), granted AS (
     UPDATE durable_turn AS t
     SET state = 'current', change_seq = NULL
-    WHERE t.workflow_id = ANY(ARRAY(SELECT workflow_id FROM locked WHERE is_held IS NOT NULL))
+    WHERE t.workflow_id = ANY(ARRAY(SELECT workflow_id FROM locked WHERE awaits_turn IS NOT NULL))
         AND t.state || '' = 'waiting'
     RETURNING t.workflow_id, t.key
 ), released AS (
     UPDATE durable_workflow_status AS w
     SET delay_until = statement_timestamp(), updated_at = clock_timestamp()
-    WHERE w.id = ANY(ARRAY(SELECT workflow_id FROM locked WHERE is_held))
+    WHERE w.id = ANY(ARRAY(SELECT workflow_id FROM locked WHERE awaits_turn))
 ), seen AS MATERIALIZED (
-    -- A place that has changed again since the snapshot has a new number, and is left for the next pass.
-    SELECT t.change_seq, t.state, t.change_seq IN (SELECT last_change FROM locked WHERE is_held IS NULL) AS is_kept
+    -- A row that has changed again since the snapshot has a new number, and is left for the next pass.
+    SELECT t.change_seq, t.state, t.change_seq IN (SELECT last_change FROM locked WHERE awaits_turn IS NULL) AS is_skipped
     FROM durable_turn AS t
     WHERE t.change_seq = ANY(ARRAY(SELECT changed.change_seq FROM changed))
         AND (t.workflow_id, t.key) NOT IN (SELECT * FROM granted)
     FOR UPDATE SKIP LOCKED
 ), deleted AS (
     DELETE FROM durable_turn AS t
-    WHERE t.change_seq = ANY(ARRAY(SELECT change_seq FROM seen WHERE state = 'left' AND NOT is_kept))
+    WHERE t.change_seq = ANY(ARRAY(SELECT change_seq FROM seen WHERE state = 'left' AND NOT is_skipped))
 ), checked AS (
     UPDATE durable_turn AS t
     SET change_seq = CASE
-        WHEN t.change_seq IN (SELECT change_seq FROM seen WHERE is_kept) THEN nextval('durable_line_seq')
+        WHEN t.change_seq IN (SELECT change_seq FROM seen WHERE is_skipped) THEN nextval('durable_line_seq')
     END
-    WHERE t.change_seq = ANY(ARRAY(SELECT change_seq FROM seen WHERE state <> 'left' OR is_kept))
+    WHERE t.change_seq = ANY(ARRAY(SELECT change_seq FROM seen WHERE state <> 'left' OR is_skipped))
 )
 SELECT
-    (SELECT count(*) FROM granted) + (SELECT count(*) FROM seen WHERE NOT is_kept),
+    (SELECT count(*) FROM granted) + (SELECT count(*) FROM seen WHERE NOT is_skipped),
     (SELECT json_object_agg(lowest.key, lowest.number)::text
      FROM (SELECT firsts.key, min(firsts.number) AS number FROM firsts GROUP BY firsts.key) AS lowest
      WHERE starts_with(lowest.key, 'limit ')),

@@ -15,11 +15,11 @@ WITH due AS MATERIALIZED (
         LIMIT %(batch)s
         FOR NO KEY UPDATE SKIP LOCKED
     ) AS found
-), place AS MATERIALIZED (
+), entering AS MATERIALIZED (
     SELECT due.id, coalesce(due.seq, nextval('durable_line_seq')) AS seq FROM due
 )
 UPDATE durable_workflow_status AS w
 SET {{enqueued_columns}}, wake_at = NULL, wait_topic = NULL, expires_at = NULL
-FROM place
-WHERE w.id = ANY(ARRAY[place.id]) AND w.status || '' = 'WAITING'
+FROM entering
+WHERE w.id = ANY(ARRAY[entering.id]) AND w.status || '' = 'WAITING'
 RETURNING w.id, w.queue, w.status

@@ -1,8 +1,8 @@
--- Keep a queued or delayed run from starting until this transaction ends. See the fragment is_not_held.
+-- Keep a queued or delayed run from starting until this transaction ends. See the fragment awaits_no_commit.
 -- The locks are the weakest there are, so that callers who enqueue the same run can go on to change it.
 --   indexes    durable_workflow_status_pkey
 --   locks      a shared advisory lock, then the row FOR KEY SHARE; neither for an overdue run, unless `even_if_overdue`
---   returns    whether the run is held; nothing if it has started
+--   returns    whether the run is locked; nothing if it has started
 SELECT CASE
     WHEN greatest(run.updated_at, run.delay_until) > statement_timestamp() - interval '5 seconds' OR %(even_if_overdue)s
         THEN (

@@ -4,7 +4,7 @@
 --   locks      nothing
 --   returns    the fields of RunFacts, for each run that exists
 SELECT w.id, w.name, w.status, w.headers ->> 'follows', {{has_undo}}, {{undo_status}},
-    w.delay_until IS NOT DISTINCT FROM {{held_until}},
+    w.delay_until IS NOT DISTINCT FROM {{awaiting_turn}},
     CASE w.status
         WHEN 'DELAYED' THEN w.attempt > 0
         WHEN 'WAITING' THEN (

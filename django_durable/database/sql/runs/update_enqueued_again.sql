@@ -6,7 +6,7 @@ WITH chosen AS MATERIALIZED (
     SELECT w.id, w.error, w.status, w.started_at, w.completed_at
     FROM durable_workflow_status AS w
     WHERE w.id = ANY(%(ids)s::text[])
-), place AS MATERIALIZED (
+), entering AS MATERIALIZED (
     SELECT ordered.*, nextval('durable_line_seq') AS seq
     FROM (
         SELECT chosen.*
@@ -36,6 +36,6 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue), claims = 0, atte
         WHEN coalesce(%(queue)s, w.queue) = w.queue THEN w.claim_seq
         ELSE nextval('durable_claim_seq')
     END
-FROM place
-WHERE w.id = ANY(ARRAY[place.id])
-RETURNING w.id, place.error, place.status, place.started_at, place.completed_at
+FROM entering
+WHERE w.id = ANY(ARRAY[entering.id])
+RETURNING w.id, entering.error, entering.status, entering.started_at, entering.completed_at

@@ -11,7 +11,7 @@ SET {{replaced_call_columns}}, headers = %(headers)s::jsonb,
     enqueued_xid = CASE WHEN w.enqueued_xid IS NOT NULL THEN pg_current_xact_id() END,
     deduplication_id = CASE
         WHEN %(was_locked)s AND w.created_at < statement_timestamp() - interval '5 seconds'
-            AND (w.delay_until > statement_timestamp() AND w.delay_until <> {{held_until}}) IS NOT TRUE
+            AND (w.delay_until > statement_timestamp() AND w.delay_until <> {{awaiting_turn}}) IS NOT TRUE
             AND (w.id <> (
                 SELECT t.workflow_id FROM durable_turn AS t
                 WHERE t.key = %(headers)s::jsonb ->> 'turn' AND t.state <> 'left'

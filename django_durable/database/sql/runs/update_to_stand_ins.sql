@@ -1,5 +1,5 @@
 -- Before runs are deleted, turn those whose cancelled body is still executing into stand-ins. A stand-in has another
--- id and none of the run's data. It keeps the run's turn and its place in limits until the body has ended.
+-- id and none of the run's data. It keeps the run's turn and counts toward limits until the body has ended.
 --   indexes    durable_workflow_status_pkey, durable_turn_pkey
 --   locks      the runs, which the transaction has already locked, and their turns
 --   returns    nothing

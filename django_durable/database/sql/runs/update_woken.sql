@@ -9,7 +9,7 @@ WITH ended AS MATERIALIZED (
     WHERE w.id = ANY(%(ended)s::text[]) AND w.awaited AND num_nonnulls(w.completed_at) = 1
 ), topics AS (
     SELECT NULL::text AS writer, * FROM unnest(%(ids)s::text[], %(topics)s::text[]) AS topics (id, topic)
-), {{waiters}}, held AS MATERIALIZED (
+), {{waiters}}, locked AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
     WHERE w.id = ANY(ARRAY(SELECT waiters.id FROM waiters))
@@ -18,5 +18,5 @@ WITH ended AS MATERIALIZED (
 )
 UPDATE durable_workflow_status AS w
 SET wake_at = clock_timestamp(), updated_at = clock_timestamp()
-WHERE w.id = ANY(ARRAY(SELECT held.id FROM held)) AND w.status || '' = 'WAITING'
+WHERE w.id = ANY(ARRAY(SELECT locked.id FROM locked)) AND w.status || '' = 'WAITING'
 RETURNING w.id

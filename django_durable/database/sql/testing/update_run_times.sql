@@ -7,7 +7,7 @@ WITH passed AS MATERIALIZED (
     SELECT make_interval(secs => extract(epoch FROM %(by)s::interval)::float8) AS time
 )
 UPDATE durable_workflow_status AS w
-SET delay_until = CASE WHEN w.delay_until = {{held_until}} THEN w.delay_until ELSE w.delay_until - passed.time END,
+SET delay_until = CASE WHEN w.delay_until = {{awaiting_turn}} THEN w.delay_until ELSE w.delay_until - passed.time END,
     wake_at = w.wake_at - passed.time,
     deadline = w.deadline - passed.time, expires_at = w.expires_at - passed.time,
     created_at = w.created_at - passed.time, started_at = w.started_at - passed.time,

@@ -13,7 +13,7 @@ from django.core.management import call_command
 from django.db import connection
 
 from django_durable import enqueue_by_name, schedules, workflow
-from django_durable.core.options import DECLARATIONS, NAMES, Storage, Way, list_options
+from django_durable.core.options import DECLARATIONS, NAMES, CreatedVia, Storage, list_options
 from django_durable.exceptions import InvalidOption, InvalidSchedule
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.tasks import task
@@ -54,7 +54,7 @@ DERIVED = {
     "about": lambda run: run.headers.get("durable.about") == [SAMPLES["about"]],
 }
 TASK_NAMES = {"queue": "queue_name", "run_at": "run_after", "deduplication_id": "unique"}
-SUPPORTED = {way.name: set(list_options(way)) for way in Way}
+SUPPORTED = {way.name: set(list_options(way)) for way in CreatedVia}
 # These ways have no flag, because the package never looks up their options.
 SUPPORTED |= {
     "ENQUEUE_MANY": SUPPORTED["ENQUEUE"] - {"id", "deduplication_id", "on_duplicate"},
@@ -148,7 +148,7 @@ def test_each_way_to_start_a_run_stores_exactly_its_supported_options(way, admin
 
 def test_workflow_and_task_signatures_list_every_option_that_they_support():
     for function in (get_overloads(workflow)[-1], workflow):
-        assert signature(function).parameters.keys() & NAMES == {*list_options(Way.DECORATOR), "about"}
-    of_tasks = {TASK_NAMES.get(name, name) for name in list_options(Way.TASK)}
+        assert signature(function).parameters.keys() & NAMES == {*list_options(CreatedVia.DECORATOR), "about"}
+    of_tasks = {TASK_NAMES.get(name, name) for name in list_options(CreatedVia.TASK)}
     assert of_tasks <= UsingOptions.__optional_keys__
     assert of_tasks <= {field.name for field in fields(DurableTask)}

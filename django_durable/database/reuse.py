@@ -59,18 +59,18 @@ logger = logging.getLogger("django_durable.outages")
 class _ThreadConnections(threading.local):
     def __init__(self) -> None:
         self.guard: WaitGuard | None = None  # None unless the thread keeps its connections
-        self.kept: dict[str, _KeptConnection] = {}
-        self.open: set[_KeptConnection] = set()  # those that may be open
+        self.reused: dict[str, _ReusedConnection] = {}
+        self.open: set[_ReusedConnection] = set()  # those that may be open
         # Extra connection objects that Django created because a run started its own event loop.
         self.strays: list[BaseDatabaseWrapper] = []
 
 
 _here = _ThreadConnections()
-_kept: WeakSet[_KeptConnection] = WeakSet()  # of all threads
+_reused: WeakSet[_ReusedConnection] = WeakSet()  # of all threads
 _inherited: list[Any] = []  # the connections of a parent process; psycopg warns if one is freed while open
 
 
-class _KeptConnection:
+class _ReusedConnection:
     """Manages a Django connection that a worker's thread reuses between runs, and resets it after each."""
 
     def __init__(self, connection: Any, guard: WaitGuard) -> None:
@@ -91,7 +91,7 @@ class _KeptConnection:
             if self.is_pooled:
                 connection.close = partial(self._return_to_pool, connection.close)
         compat.add_execute_wrapper(connection, self._watch_query)
-        _kept.add(self)
+        _reused.add(self)
 
     @property
     def session(self) -> Session | None:
@@ -273,7 +273,7 @@ class _KeptConnection:
 
     def _open_session(self, connect: Callable[[Any], Any], guard: WaitGuard, params: Any) -> Any:
         pool = compat.get_pool(self.connection)
-        wait = ConnectionWait(self.connection.alias, guard, lend_connections)
+        wait = ConnectionWait(self.connection.alias, guard, release_wanted_connections)
         raw = connect_when_free(partial(connect, params), pool, wait)
         self._session = Session.of(
             raw, has_tenants=has_tenants(self.connection), is_short_lived=self.is_short_lived
@@ -346,7 +346,7 @@ def _is_ended_by_server(connection: BaseDatabaseWrapper) -> bool:
     return False
 
 
-def keep_connections(guard: WaitGuard) -> None:
+def reuse_connections(guard: WaitGuard) -> None:
     """Make this thread reuse its database connections from one run to the next.
 
     If no connection is free, its queries will wait for one instead of failing.
@@ -354,22 +354,22 @@ def keep_connections(guard: WaitGuard) -> None:
     _here.guard = guard
     for alias in connections:
         with suppress(ImproperlyConfigured):  # Its driver is missing, which only matters if a run uses it.
-            if alias not in _here.kept or _here.kept[alias].connection is not connections[alias]:
-                _here.kept[alias] = _KeptConnection(connections[alias], guard)
+            if alias not in _here.reused or _here.reused[alias].connection is not connections[alias]:
+                _here.reused[alias] = _ReusedConnection(connections[alias], guard)
 
 
-def keeps_connections() -> bool:
+def reuses_connections() -> bool:
     """Return whether this thread reuses its connections between runs, as a worker's slot threads do."""
     return _here.guard is not None
 
 
 def _forget_in_fork() -> None:
     """In a forked process, drop the inherited idle connections so that it opens its own."""
-    for kept in _list_open():
-        if kept.is_spare and not kept.is_pooled:
-            _inherited.append(kept.connection.connection)
-            kept.connection.connection = None
-            _forget_search_path(kept.connection)
+    for reused in _list_open():
+        if reused.is_spare and not reused.is_pooled:
+            _inherited.append(reused.connection.connection)
+            reused.connection.connection = None
+            _forget_search_path(reused.connection)
 
 
 if hasattr(os, "register_at_fork"):
@@ -378,12 +378,12 @@ if hasattr(os, "register_at_fork"):
 
 def share_with_context() -> None:
     """Make async code in the current context use this thread's connections instead of opening new ones."""
-    for alias, kept in _here.kept.items():
-        connections[alias] = kept.connection
+    for alias, reused in _here.reused.items():
+        connections[alias] = reused.connection
 
 
-def _list_open() -> list[_KeptConnection]:
-    return [kept for kept in _here.open if kept.connection.connection is not None]
+def _list_open() -> list[_ReusedConnection]:
+    return [reused for reused in _here.open if reused.connection.connection is not None]
 
 
 def has_open_connections() -> bool:
@@ -393,8 +393,8 @@ def has_open_connections() -> bool:
 def refresh_connections() -> None:
     """Close this thread's connections that are broken or too old. Call this before each run."""
     if _here.open:
-        for kept in _list_open():
-            kept.refresh()
+        for reused in _list_open():
+            reused.refresh()
     forget_all_losses()
 
 
@@ -403,69 +403,69 @@ def expire_set_up() -> None:
 
     Call this after restoring a run's context, such as its tenant, which the signal's receivers may depend on.
     """
-    for kept in _list_open():
-        if kept.is_short_lived and kept.is_spare:
-            kept.needs_set_up = True
-        elif kept.is_pooled and kept.is_spare:
-            kept.close()
+    for reused in _list_open():
+        if reused.is_short_lived and reused.is_spare:
+            reused.needs_set_up = True
+        elif reused.is_pooled and reused.is_spare:
+            reused.close()
 
 
 def discard_lost_connections() -> None:
     """Close this thread's connections that have died during a run, so that the next query reconnects."""
-    for kept in _list_open():
-        if kept.session is not None and kept.connection.connection.closed:
-            discard(kept.connection)
+    for reused in _list_open():
+        if reused.session is not None and reused.connection.connection.closed:
+            discard(reused.connection)
 
 
 def discard_unusable_transactions() -> None:
     """Close this thread's connections that are left in a failed transaction, or in one begun with raw SQL."""
-    for kept in _list_open():
-        if kept.has_unusable_transaction:
-            kept.close()
+    for reused in _list_open():
+        if reused.has_unusable_transaction:
+            reused.close()
 
 
 def reset_connections() -> None:
     """Undo a run's changes to the connections that this thread reuses. Call this after each run."""
-    for kept in list(_here.open):
+    for reused in list(_here.open):
         try:
-            kept.reset()
+            reused.reset()
         except Exception:
-            logger.exception("Could not reset a connection to %r; closing it", kept.connection.alias)
-            kept.abandon()
+            logger.exception("Could not reset a connection to %r; closing it", reused.connection.alias)
+            reused.abandon()
     while _here.strays and _here.guard is not None:
         stray = _here.strays.pop()
         compat.leave_atomic_blocks(stray)
         discard(stray)
-        keep_connections(_here.guard)  # The code may have added a database, or replaced a connection object.
+        reuse_connections(_here.guard)  # The code may have added a database, or replaced a connection object.
 
 
 def close_idle_connections(*, expects_run: bool) -> None:
     """Close this idle thread's connections if another thread needs one, or if CONN_MAX_AGE is 0."""
     refresh_connections()
-    for kept in _list_open():
+    for reused in _list_open():
         # The thread that will execute the worker's next run may keep its connections a little longer.
-        is_needed = expects_run and time.monotonic() - kept.idle_since < MAX_IDLE
-        if is_connection_wanted() or (kept.is_short_lived and not is_needed):
-            kept.close()
+        is_needed = expects_run and time.monotonic() - reused.idle_since < MAX_IDLE
+        if is_connection_wanted() or (reused.is_short_lived and not is_needed):
+            reused.close()
 
 
-def lend_connections() -> None:
+def release_wanted_connections() -> None:
     """Close the idle database connections of a waiting run, so that other threads can connect.
 
     A pooled connection always goes back to its pool. Any other is closed only if a thread is waiting for one.
     """
-    for kept in _list_open():
-        if (is_connection_wanted() or kept.is_pooled) and kept.is_spare:
-            kept.close()
+    for reused in _list_open():
+        if (is_connection_wanted() or reused.is_pooled) and reused.is_spare:
+            reused.close()
 
 
 def close_spare_connections() -> bool:
     """Close this thread's connections, unless the run still needs one. Return False if it does."""
     opened = _list_open()
-    if not all(kept.is_spare for kept in opened):
+    if not all(reused.is_spare for reused in opened):
         return False
-    for kept in opened:
-        kept.close()
+    for reused in opened:
+        reused.close()
     return True
 
 
@@ -474,11 +474,11 @@ def own_statements(connection: BaseDatabaseWrapper) -> AbstractContextManager[No
 
     The package's SQL can then reach its tables even if the run's code has changed those settings.
     """
-    kept = _here.kept.get(connection.alias)
-    if kept is None or kept.connection is not connection:
+    reused = _here.reused.get(connection.alias)
+    if reused is None or reused.connection is not connection:
         return nullcontext()
     connection.ensure_connection()
-    session = kept.session
+    session = reused.session
     assert session is not None, "the package only uses PostgreSQL"
     if session.activity.may_have_other_access:
         return _switch_access(connection, session)
@@ -496,23 +496,23 @@ def _switch_access(connection: BaseDatabaseWrapper, session: Session) -> Iterato
 
 def close_all() -> None:
     """Close the connections of a thread or process that has finished its work."""
-    for kept in _list_open():
-        kept.close()
+    for reused in _list_open():
+        reused.close()
     connections.close_all()
 
 
-def cut_kept_connections(using: str, opened_before: float) -> None:
+def cut_reused_connections(using: str, opened_before: float) -> None:
     """Shut down the sockets of the reused connections to a database, as after a failover."""
-    for kept in list(_kept):
-        session = kept.session
+    for reused in list(_reused):
+        session = reused.session
         # Both times come from time.monotonic().
-        if kept.connection.alias == using and session is not None and session.opened_at < opened_before:
-            cut(kept.connection.connection)
+        if reused.connection.alias == using and session is not None and session.opened_at < opened_before:
+            cut(reused.connection.connection)
 
 
 def _track_connection(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
-    kept = _here.kept.get(connection.alias)
-    if kept is not None and kept.is_repeating_set_up:
+    reused = _here.reused.get(connection.alias)
+    if reused is not None and reused.is_repeating_set_up:
         return
     if connection not in connections.all(initialized_only=True):
         return  # The project has opened a second connection with this alias.
@@ -520,7 +520,7 @@ def _track_connection(sender: object, connection: BaseDatabaseWrapper, **_: obje
     forget_rejection(connection.alias)
     if _here.guard is None:
         close_after_thread(connection)
-    elif kept is None or kept.connection is not connection:
+    elif reused is None or reused.connection is not connection:
         _here.strays.append(connection)
 
 
@@ -532,7 +532,7 @@ def wait_for_two_connections(using: str, pool: Any) -> None:
     if _here.guard is None:
         return
     close_spare_connections()
-    with ConnectionWait(using, _here.guard, lend_connections) as wait:
+    with ConnectionWait(using, _here.guard, release_wanted_connections) as wait:
         for failures in count(1):
             has_room = probe_for_two_connections(using, pool)
             if has_room:

@@ -1,7 +1,7 @@
 """Decides whether a run is what keeps killing its workers, so that it can be quarantined early.
 
-After ALONE_AFTER crashes, a worker executes no other suspect beside a run. Recovery then stores *evidence*
-with each further crash in the run's activity. The run is the culprit once CRASHES_ALONE of these crashes have
+After ALONE_AFTER crashes, a worker executes no other suspect beside a run. Recovery then stores a record
+of each further crash in the run's activity. The run is quarantined once CRASHES_ALONE of these crashes have
 no other explanation, and it has recorded no step between them.
 """
 
@@ -16,7 +16,7 @@ from django.db.models import Max
 
 from django_durable.conf import is_given
 from django_durable.core.crashes import ALONE_AFTER, CRASHES_ALONE
-from django_durable.core.header_keys import EXCUSED_HEADER, RESTARTS_HEADER
+from django_durable.core.header_keys import EXEMPT_CRASHES_HEADER, RESTARTS_HEADER
 from django_durable.core.run import microseconds
 from django_durable.core.states import Status
 from django_durable.database import statements
@@ -25,10 +25,10 @@ from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.runs.reasons.suspects import select_suspects
 
 MAX_BYSTANDERS = 100  # how many of the other runs of a crash are remembered
-FRESH_STARTS = ("park", "resume", "retry", "rewind")  # events after which earlier evidence is void
+FRESH_STARTS = ("park", "resume", "retry", "rewind")  # events after which earlier records are void
 
 
-class Evidence(TypedDict):
+class CrashRecord(TypedDict):
     executor: str  # the id of the worker that was lost
     progress: list[int | None]  # the run's restarts, and when it last recorded a step
     bystanders: list[str]  # the other runs of that worker
@@ -36,8 +36,8 @@ class Evidence(TypedDict):
 
 @dataclass(slots=True)
 class Findings:
-    evidence: dict[str, Evidence] = field(default_factory=dict)  # by run id
-    culprits: list[str] = field(default_factory=list)
+    records: dict[str, CrashRecord] = field(default_factory=dict)  # by run id
+    quarantined: list[str] = field(default_factory=list)
 
 
 def examine_crash(executor: UUID, using: str, *, is_simulated: bool = False) -> Findings:
@@ -55,23 +55,23 @@ def examine_crash(executor: UUID, using: str, *, is_simulated: bool = False) -> 
         return findings
     for run in runs.filter(pk__in=singled_out).only("headers", "activity"):
         bystanders = [] if is_simulated else [pk for pk, _, _ in owned if pk != run.pk]
-        latest = Evidence(
+        latest = CrashRecord(
             executor=str(executor),
             progress=_read_progress(run, using),
             bystanders=bystanders[:MAX_BYSTANDERS],
         )
-        findings.evidence[run.pk] = latest
+        findings.records[run.pk] = latest
         if _points_to(run, latest, using):
-            earlier = _list_earlier_evidence(run, latest["progress"])
+            earlier = _list_earlier_records(run, latest["progress"])
             if 1 + sum(_points_to(run, each, using) for each in earlier) >= CRASHES_ALONE:
-                findings.culprits.append(run.pk)
+                findings.quarantined.append(run.pk)
     return findings
 
 
-def excuse(workflow_id: str, executor: UUID, using: str) -> bool:
+def exempt_crash(workflow_id: str, executor: UUID, using: str) -> bool:
     """Record that the loss of this worker isn't the run's fault. Return False if the run is locked."""
     params = {"id": workflow_id, "executor": str(executor)}
-    [(is_done,)] = statements.fetch("update_excused", params, using)
+    [(is_done,)] = statements.fetch("update_exempt_crashes", params, using)
     return bool(is_done)
 
 
@@ -90,8 +90,8 @@ def _read_progress(run: Any, using: str) -> list[int | None]:
     return [run.headers.get(RESTARTS_HEADER), recorded_at and microseconds(aware(recorded_at))]
 
 
-def _list_earlier_evidence(run: Any, progress: list[int | None]) -> Iterator[Evidence]:
-    """Yield the evidence that was stored since the run last made progress or was given a fresh start."""
+def _list_earlier_records(run: Any, progress: list[int | None]) -> Iterator[CrashRecord]:
+    """Yield the crashes recorded since the run last made progress or was given a fresh start."""
     # An imported run may have any JSON value as its activity. It was resumed, so the search ends there.
     for entry in reversed(run.activity if isinstance(run.activity, list) else []):
         match entry:
@@ -101,10 +101,10 @@ def _list_earlier_evidence(run: Any, progress: list[int | None]) -> Iterator[Evi
                 yield entry["evidence"]
 
 
-def _points_to(run: Any, evidence: Evidence, using: str) -> bool:
+def _points_to(run: Any, record: CrashRecord, using: str) -> bool:
     """Return whether the run is the only explanation for a crash."""
-    excused = run.headers.get(EXCUSED_HEADER)  # An imported run can have arbitrary headers.
-    if isinstance(excused, list) and evidence["executor"] in excused:
+    exempt = run.headers.get(EXEMPT_CRASHES_HEADER)  # An imported run can have arbitrary headers.
+    if isinstance(exempt, list) and record["executor"] in exempt:
         return False
     # A bystander that has become a suspect since then may be the real cause, until it ends by itself.
-    return not select_suspects(evidence["bystanders"], using).exists()
+    return not select_suspects(record["bystanders"], using).exists()

@@ -71,7 +71,7 @@ def test_a_connection_that_the_server_ended_is_replaced_before_the_task_starts(g
 def test_a_task_is_repeated_if_its_connection_died_silently(
     get_backend, monkeypatch, is_atomic, ignores_first_error
 ):
-    monkeypatch.setattr("django_durable.database.kept._is_ended_by_server", lambda connection: False)
+    monkeypatch.setattr("django_durable.database.reuse._is_ended_by_server", lambda connection: False)
     first = get_backend("second", is_atomic)
     assert ask("second", f"SELECT pg_terminate_backend({first}, 30000)")
     assert get_backend("second", is_atomic, ignores_first_error) != first
@@ -87,7 +87,7 @@ def wrap_errors():
 
 
 def test_a_task_is_repeated_if_it_wraps_the_error_of_a_dead_connection(get_backend, monkeypatch):
-    monkeypatch.setattr("django_durable.database.kept._is_ended_by_server", lambda connection: False)
+    monkeypatch.setattr("django_durable.database.reuse._is_ended_by_server", lambda connection: False)
     first = get_backend("second", False)
     assert ask("second", f"SELECT pg_terminate_backend({first}, 30000)")
     assert retrieve(wrap_errors.enqueue().id).result(timeout=60) != first

@@ -2,7 +2,7 @@
 --   indexes    durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    false if the run is locked
-WITH excused AS (
+WITH changed AS (
     UPDATE durable_workflow_status AS w
     SET headers = w.headers || jsonb_build_object(
         'excused', coalesce(w.headers -> 'excused', '[]') || to_jsonb(%(executor)s::text)
@@ -10,4 +10,4 @@ WITH excused AS (
     WHERE w.id = (SELECT w.id FROM durable_workflow_status AS w WHERE w.id = %(id)s FOR NO KEY UPDATE SKIP LOCKED)
     RETURNING w.id
 )
-SELECT EXISTS (SELECT FROM excused) OR NOT EXISTS (SELECT FROM durable_workflow_status AS w WHERE w.id = %(id)s)
+SELECT EXISTS (SELECT FROM changed) OR NOT EXISTS (SELECT FROM durable_workflow_status AS w WHERE w.id = %(id)s)

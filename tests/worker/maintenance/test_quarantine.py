@@ -29,7 +29,7 @@ def load(number=0):
     return number
 
 
-@workflow(name="test.culprits.export")
+@workflow(name="test.quarantine.export")
 def export():
     return load()
 
@@ -90,7 +90,7 @@ def test_recording_a_step_resets_the_evidence(crashes_per_step, status):
             crashes[number] -= 1
             die()
 
-    @workflow(name="test.culprits.parts")
+    @workflow(name="test.quarantine.parts")
     def parts():
         for number in range(len(crashes)):
             part(number)

@@ -27,11 +27,11 @@ from django_durable.payloads.baselines import IMMUTABLE
 from django_durable.payloads.model_labels import find_model, get_model
 from django_durable.payloads.model_references import (
     Reference,
+    attempt_here,
     drop_unused_row,
     find_primary,
     get_loaded,
     get_unfetched,
-    lender_here,
 )
 from django_durable.payloads.optional_queries import query_if_possible
 from django_durable.registry import Call
@@ -56,15 +56,15 @@ logger = logging.getLogger("django_durable.outages")
 _lock = threading.RLock()  # The sync and the async steps of a run begin and end on different threads.
 
 
-class Lender:
-    """Lends model instances to one attempt of a step. Use it as a context manager around the attempt.
+class AttemptInstances:
+    """The model instances of one attempt of a step. Use it as a context manager around the attempt.
 
     If the block raises an exception, the instances go back to how they were before it.
     """
 
     def __init__(self, *, is_async: bool) -> None:
         self.is_async = is_async
-        self._outer: Any = lender_here.get()  # that of the step which has called this one
+        self._outer: Any = attempt_here.get()  # that of the step which has called this one
         self._drafts: list[Draft] = []
         self._by_id: dict[int, Draft] = {}  # by the id of the original instance, and by that of its copy
         self._unfetched: list[Reference] = []
@@ -73,11 +73,11 @@ class Lender:
         self._is_over = False
 
     def __enter__(self) -> Self:
-        self._tokens = lender_here.set(self), writes_here.set(self._writes)
+        self._tokens = attempt_here.set(self), writes_here.set(self._writes)
         return self
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
-        lender_here.reset(self._tokens[0])
+        attempt_here.reset(self._tokens[0])
         writes_here.reset(self._tokens[1])
         with _lock:
             self._is_over = True
@@ -92,14 +92,14 @@ class Lender:
         self._by_id.clear()
         self._searched.clear()
 
-    def lend_arguments(self, call: Call) -> Call:
-        """Lend the instances in a step's arguments, and return the arguments to call its function with."""
+    def attach_arguments(self, call: Call) -> Call:
+        """Attach the instances in a step's arguments, and return the arguments to call its function with."""
         args, kwargs = call
         if kwargs:
-            kwargs = {name: self._lend_argument(value) for name, value in kwargs.items()}
-        return tuple(map(self._lend_argument, args)), kwargs
+            kwargs = {name: self._attach_argument(value) for name, value in kwargs.items()}
+        return tuple(map(self._attach_argument, args)), kwargs
 
-    def lend(self, instance: Model, *, is_fresh: bool = False, may_copy: bool = True) -> Model:
+    def attach(self, instance: Model, *, is_fresh: bool = False, may_copy: bool = True) -> Model:
         """Give the attempt a draft of this instance, and return the instance to use.
 
         That is a copy if a concurrent attempt is using the instance. Without `may_copy`, the two attempts
@@ -109,7 +109,7 @@ class Lender:
             return draft.instance
         given = instance
         if self._outer is not None:
-            instance = self._outer.lend(instance, is_fresh=is_fresh, may_copy=may_copy)
+            instance = self._outer.attach(instance, is_fresh=is_fresh, may_copy=may_copy)
             self._outer.load(instance)
         with _lock:
             if self._is_over:  # The step has left a thread or a task behind.
@@ -120,7 +120,7 @@ class Lender:
         return draft.instance
 
     def load(self, instance: Model) -> None:
-        """Reload the row of a lent instance, unless this attempt already has."""
+        """Reload the row of an attached instance, unless this attempt already has."""
         if (draft := self._by_id.get(id(instance))) is not None:
             draft.load()
 
@@ -136,13 +136,13 @@ class Lender:
         return instance if draft is None else draft.original_instance
 
     async def load_in_advance(self, *, is_thread_busy: bool = False) -> None:
-        """Load the rows of all lent instances, with one query for each model, because async code can't.
+        """Load the rows of all attached instances, with one query for each model, because async code can't.
 
         `is_thread_busy` means that the query would have to wait for a concurrent sync step.
         """
         for draft in self._drafts:  # The list grows during the loop.
             for related in draft.list_related():
-                self._lend_argument(related)
+                self._attach_argument(related)
         if self._unfetched or any(draft.is_stale for draft in self._drafts):
             await sync_to_async(self._load_all, thread_sensitive=not is_thread_busy)()
 
@@ -172,13 +172,13 @@ class Lender:
 
     def _add_draft(self, instance: Model, is_fresh: bool, may_copy: bool) -> Draft:
         rival = get_draft(instance)
-        if rival is not None and self._outer in rival.users:
+        if rival is not None and self._outer in rival.attempts:
             rival = None  # The outer step is waiting for this one, which changes the outer draft.
         if rival is None or may_copy:
             draft = Draft(instance, self, rival=rival, is_fresh=is_fresh)
         else:
             draft = rival
-            draft.users.append(self)
+            draft.attempts.append(self)
         self._drafts.append(draft)
         self._by_id[id(instance)] = draft
         self._by_id[id(draft.instance)] = draft
@@ -186,12 +186,12 @@ class Lender:
         watch_refreshes(draft.instance, draft.before)
         return draft
 
-    def _lend_argument(self, value: Any) -> Any:
+    def _attach_argument(self, value: Any) -> Any:
         kind = type(value)  # isinstance() would fetch the row of a lazy instance.
         if kind in IMMUTABLE or (kind in (dict, list) and _is_plain_data(value)):
             return value
         if issubclass(kind, Model):
-            instance = self.lend(value)
+            instance = self.attach(value)
             self._load_tracking_models([instance])
             return instance
         if issubclass(kind, type | ModuleType) or kind is Reference:
@@ -201,7 +201,7 @@ class Lender:
         return value
 
     def _search(self, values: Iterable[Any]) -> None:
-        """Lend the instances among these values, and those that are nested in them."""
+        """Attach the instances among these values, and those that are nested in them."""
         pending = [values]
         while pending:
             instances = []
@@ -210,10 +210,10 @@ class Lender:
                     continue
                 self._searched[id(value)] = value
                 if type(value) is Reference:
-                    self._lend_reference(value)
+                    self._attach_reference(value)
                 elif issubclass(type(value), Model):
                     # A container can't be given a copy, because the step may change the container too.
-                    instances.append(self.lend(value, may_copy=False))
+                    instances.append(self.attach(value, may_copy=False))
                 else:
                     pending.append(_list_members(value))
             make_peers(instances)
@@ -225,7 +225,7 @@ class Lender:
             if (draft := self._by_id.get(id(instance))) is not None and draft.tracks_changes:
                 draft.load()
 
-    def _lend_reference(self, reference: Reference) -> None:
+    def _attach_reference(self, reference: Reference) -> None:
         drop_unused_row(reference)
         instance = get_loaded(reference)
         if instance is None:
@@ -233,7 +233,7 @@ class Lender:
             if (model := find_model(reference._reference[0])) is not None:
                 self._writes.watch(model)
         else:
-            self.lend(instance)
+            self.attach(instance)
 
 
 class UnfetchedRow:
@@ -284,9 +284,9 @@ def _group_by_source(wanted: Iterable[WantedRow]) -> Iterable[list[WantedRow]]:
 
 def call_with_instances(function: Callable[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """Make one attempt of a sync step's function."""
-    with Lender(is_async=False) as lender:
-        args, kwargs = lender.lend_arguments((args, kwargs))
-        return lender.call(partial(function, *args, **kwargs))
+    with AttemptInstances(is_async=False) as instances:
+        args, kwargs = instances.attach_arguments((args, kwargs))
+        return instances.call(partial(function, *args, **kwargs))
 
 
 def _is_plain_data(value: Any) -> bool:

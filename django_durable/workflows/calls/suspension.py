@@ -5,7 +5,8 @@ Each suspension costs a replay, so a run keeps its slot in these cases:
 * The wait ends within DURABLE["SUSPEND_AFTER"]: `get_longest_pause()`. Steps apply the same setting to their
   retries, snoozes and rate limits.
 * A sync workflow calls `recv()` right after `send()`, and probably expects a reply: `get_reply_time()`.
-* A parent awaits many children that are executing: `Patience`. A replay for each would take quadratic time.
+* A parent awaits many children that are executing: `SuspensionDelay`. A replay for each would take quadratic
+  time.
 * Another task of an async workflow is still working; see `runtime.tasks`.
 * Such a task is waiting for a lock that other runs may share; see `runtime.lock_waits`.
 
@@ -50,7 +51,7 @@ def get_reply_time(context: WorkflowContext) -> float:
     return min(SUSPENSION_COST + REPLAY_COST * calls, MAX_REPLY_TIME) if follows_send else 0.0
 
 
-class Patience:
+class SuspensionDelay:
     """Decides how long a run that waits for other runs keeps its worker slot before it is suspended.
 
     Create an instance at the start of each wait.

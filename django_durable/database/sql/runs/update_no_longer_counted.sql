@@ -12,5 +12,5 @@ WITH counted AS MATERIALIZED (
     JOIN counted ON w.id = ANY(ARRAY[counted.row_id]) AND counted.token = w.cancelled_claim
     ORDER BY counted.row_id
     FOR NO KEY UPDATE OF w SKIP LOCKED
-), {{free_places}}
+), {{stop_counting}}
 SELECT counted.id, counted.token FROM counted WHERE counted.row_id NOT IN (SELECT stopped.id FROM stopped)

@@ -4,5 +4,5 @@
 CASE
     WHEN w.xmax = '0' THEN true
     WHEN pg_try_advisory_xact_lock({{advisory_lock_of_run w.id}}) THEN true
-    ELSE (SELECT true FROM durable_workflow_status AS held WHERE held.id = w.id FOR UPDATE SKIP LOCKED) IS NOT NULL
+    ELSE (SELECT true FROM durable_workflow_status AS locked WHERE locked.id = w.id FOR UPDATE SKIP LOCKED) IS NOT NULL
 END

@@ -46,7 +46,7 @@ DEPENDENT = (CASCADE, PROTECT, RESTRICT, getattr(models, "DB_CASCADE", CASCADE))
 SCALAR = re.compile(r'"((?:[^"\\]|\\.)*+)"|(-?\d[\d.]*)')  # a string or a number in JSON
 
 
-class Kept(StrEnum):
+class KeepReason(StrEnum):
     """The reasons why `erase()` may keep a run instead of deleting it."""
 
     SHARED = "shared"  # It is also about another person, or about a row of theirs.
@@ -64,7 +64,7 @@ class StoredPayload(NamedTuple):
     is_for_undo: bool
 
 
-class PersonalRuns:
+class RunsToErase:
     """The runs in one database that hold a person's data, collected to decide which of them can be erased."""
 
     def __init__(self, keys: Sequence[str], ids: Collection[str], caller: str | None, using: str) -> None:
@@ -77,18 +77,18 @@ class PersonalRuns:
         self.runs: dict[str, WorkflowStatus] = {}
         self.readers: defaultdict[str, set[str]] = defaultdict(set)  # run id -> runs that read its result
         self.needs: defaultdict[str, set[str]] = defaultdict(set)  # run id -> runs that it depends on
-        self.kept: dict[str, Kept] = {}
+        self.kept: dict[str, KeepReason] = {}
         self._labels = set(map(_get_label, self.keys))
         self._owners: dict[str, set[str]] = {}
         self._collect([*self.rows.filter(is_about(keys)), *self.rows.filter(pk__in=ids)])
         self.others = self._collect_dependents()  # other runs that depend on those in self.runs
 
-        self._keep([run.pk for run in self.runs.values() if self._is_shared(run)], Kept.SHARED)
+        self._keep([run.pk for run in self.runs.values() if self._is_shared(run)], KeepReason.SHARED)
         self._keep_needed([*self.kept, *self.others])
         self.spared = set(self.kept)  # To cancel one of these would harm someone else's work.
 
-        self._keep([run.pk for run in self.runs.values() if run.status in ACTIVE], Kept.UNFINISHED)
-        self._keep([run.pk for run in self.runs.values() if _owes_undo(run)], Kept.UNDO_FAILED)
+        self._keep([run.pk for run in self.runs.values() if run.status in ACTIVE], KeepReason.UNFINISHED)
+        self._keep([run.pk for run in self.runs.values() if _owes_undo(run)], KeepReason.UNDO_FAILED)
         self._keep_needed(self.kept)
 
     def _collect(self, found: list[WorkflowStatus]) -> None:
@@ -105,7 +105,7 @@ class PersonalRuns:
                     successors.update(dependents.successors)
                     self.readers[run.pk].update(dependents.readers)
                     if dependents.is_needed and not self._is_shared(run):
-                        self.kept[run.pk] = Kept.NEEDED
+                        self.kept[run.pk] = KeepReason.NEEDED
             # A child that is older than its parent belongs to an earlier run with the same id. One that isn't
             # about the person, although its parent is, dates from before a continue_as_new().
             children = [
@@ -213,15 +213,15 @@ class PersonalRuns:
         texts = [serializer.convert_to_json(payload.text, payload.tag) for payload in payloads]
         return any(text is None or json.dumps(child.pk, ensure_ascii=False) in text for text in texts)
 
-    def _keep(self, ids: Collection[str], reason: Kept) -> None:
-        self.kept |= dict.fromkeys((each for each in ids if self.kept.get(each) != Kept.SHARED), reason)
+    def _keep(self, ids: Collection[str], reason: KeepReason) -> None:
+        self.kept |= dict.fromkeys((each for each in ids if self.kept.get(each) != KeepReason.SHARED), reason)
 
     def _keep_needed(self, run_ids: Collection[str]) -> None:
         """Mark every run that these runs depend on, directly or indirectly, so that `erase()` keeps it."""
         while run_ids:
             needed = {each for run_id in run_ids for each in self.needs[run_id] if each in self.runs}
             run_ids = needed - self.kept.keys()
-            self._keep(run_ids, Kept.NEEDED)
+            self._keep(run_ids, KeepReason.NEEDED)
 
     def erase(self) -> int:
         """Delete the person's runs, except those that must be kept, and return how many were deleted.
@@ -231,7 +231,7 @@ class PersonalRuns:
         """
         wanted = sorted(self.runs.keys() - self.kept.keys())
         ids = commands.lock_allowed("delete", wanted, self.using)
-        self._keep(set(wanted).difference(ids), Kept.UNFINISHED)  # They have just been restarted.
+        self._keep(set(wanted).difference(ids), KeepReason.UNFINISHED)  # They have just been restarted.
         for adapter in adapters:
             adapter.erase([self.runs[each] for each in ids])
         commands.delete(ids, using=self.using)
@@ -244,7 +244,7 @@ class PersonalRuns:
             error = serializer.encode_error(WorkflowNotFound(source, "it has been erased"))
             steps.filter(pk=step.pk).update(output=None, error=error)
         for each in ids:
-            self._keep(self.readers[each] - self.runs.keys(), Kept.READER)
+            self._keep(self.readers[each] - self.runs.keys(), KeepReason.READER)
         # These runs may have passed the person's data to their steps, and a digest could confirm a guess.
         dependents = parents.union(*(self.readers[each] for each in ids))
         steps.filter(workflow_id__in=dependents).exclude(digest=None).update(digest=None)

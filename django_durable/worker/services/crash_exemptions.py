@@ -12,13 +12,13 @@ from uuid import UUID
 
 from django_durable.core.crashes import ALONE_AFTER
 from django_durable.core.run import Run
-from django_durable.worker.maintenance.culprits import excuse
+from django_durable.worker.maintenance.quarantine import exempt_crash
 from django_durable.worker.services.base import Service
 
 RETRY_DELAY = 0.2  # seconds until the next try, if the run is locked
 
 
-class ExcuseSuspects(Service):
+class CrashExemptions(Service):
     """Tells recovery not to blame a run for the loss of this worker. It must share the poller's thread."""
 
     name = "excuses"
@@ -27,7 +27,7 @@ class ExcuseSuspects(Service):
         self.using = using
         # For each id that this worker has had, the last run that it executed as its only suspect.
         self._singled_out: dict[UUID, str] = {}
-        self._excused: set[UUID] = set()
+        self._exempt: set[UUID] = set()
 
     def record_started(self, runs: Sequence[Run]) -> None:
         for run in runs:
@@ -35,14 +35,14 @@ class ExcuseSuspects(Service):
                 self._singled_out[run.executor] = run.id
                 self.wake()  # The worker may have been told to stop during the claim.
 
-    def excuse_loss(self, executor: UUID) -> None:
+    def exempt_loss(self, executor: UUID) -> None:
         """Report that this worker is stopping, or has lost its lease in an outage. Any thread may call it."""
-        self._excused.add(executor)
+        self._exempt.add(executor)
         self.wake()
 
     def tick(self) -> float:
-        for executor in self._excused.copy() & self._singled_out.keys():
-            is_recorded = excuse(self._singled_out[executor], executor, self.using)
+        for executor in self._exempt.copy() & self._singled_out.keys():
+            is_recorded = exempt_crash(self._singled_out[executor], executor, self.using)
             if not is_recorded:
                 return RETRY_DELAY
             del self._singled_out[executor]

@@ -1,4 +1,4 @@
--- Save the cursor of in_batches(), and delete the record of failed attempts for the batch that has just finished.
+-- Save the position of in_batches(), and delete the record of failed attempts for the batch that has just finished.
 -- `started_at` is moved forward so that `completed_at - started_at` is the total working time, without pauses.
 -- The last batch also deletes the run's selection, if it has one.
 --   indexes    durable_step_output_pkey, durable_stream_entry_pkey, durable_queue_pkey
