@@ -29,7 +29,7 @@ from django_durable.inspection.arguments import HIDDEN, redact_arguments
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.registry import Isolation
-from django_durable.runs.headers import omitting_locale
+from django_durable.runs.caller_context import omitting_locale
 from django_durable.workflows.current_run import (
     default_locale,
     fetch_outside_transaction,

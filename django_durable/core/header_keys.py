@@ -9,8 +9,8 @@ from __future__ import annotations
 # The oldest format of a worker that may claim the run, written by each feature that needs one.
 FORMAT_HEADER = "min_format"
 
-# The caller's context, which `runs.headers` captures at enqueue. A run's undo and failure handler inherit
-# these headers, and every header with a dot in its name.
+# The caller's context, which `runs.caller_context` captures at enqueue. A run's undo and failure handler
+# inherit these headers, and every header with a dot in its name.
 LANGUAGE_HEADER = "language"
 TIMEZONE_HEADER = "timezone"
 

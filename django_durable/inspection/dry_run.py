@@ -35,9 +35,10 @@ from django_durable.payloads.redaction import redacted_failure, redacts
 from django_durable.payloads.row_keys import check_stored_key
 from django_durable.registry import workflows
 from django_durable.runs.begun_steps import RETRIED_RUN_MARK
+from django_durable.runs.caller_context import restored
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.enqueue import DROPPED_ARGUMENTS
-from django_durable.runs.headers import read_row_keys, restored
+from django_durable.runs.headers import read_row_keys
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Receipt

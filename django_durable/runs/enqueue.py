@@ -44,12 +44,12 @@ from django_durable.models.sync import create_missing_queues
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
+from django_durable.runs.caller_context import capture
 from django_durable.runs.headers import (
     build_about_headers,
     build_handler_headers,
     build_option_headers,
     build_serializer_headers,
-    capture,
     merge_headers,
 )
 from django_durable.runs.ids import build_child_id, find_free_ids, uuid7, uuid7s

@@ -31,7 +31,7 @@ from django_durable.models import DEFAULT_QUEUE, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.imports import ImportRefused
 from django_durable.registry import get_signature, workflows
-from django_durable.runs.headers import restored
+from django_durable.runs.caller_context import restored
 from django_durable.runs.tasks import BaseTaskDeclaration
 from django_durable.runs.turns import find_call_in_use
 from django_durable.tasks.arguments import normalize_result

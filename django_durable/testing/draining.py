@@ -32,7 +32,7 @@ from django_durable.instrumentation import Span, subscribe
 from django_durable.models import Executor, Queue, StepOutput
 from django_durable.models.pause import list_paused_names, read_pauses
 from django_durable.models.sync import create_missing_queues
-from django_durable.runs.headers import restored
+from django_durable.runs.caller_context import restored
 from django_durable.runs.writer import Writer
 from django_durable.testing.clock import find_timers, freeze, inheriting_shift, shift
 from django_durable.worker.maintenance.recovery import requeue_runs

@@ -21,7 +21,7 @@ from django_durable.exceptions import ArgumentMismatch, ContinuedAsNew, ControlF
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import collect_references, is_in_run
 from django_durable.registry import Call, WorkflowDeclaration
-from django_durable.runs.headers import read_tenant_schema, restored
+from django_durable.runs.caller_context import read_tenant_schema, restored
 from django_durable.workflows.calls.handle import decode_arguments
 from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.instances.tracking import tracking_instances
@@ -29,8 +29,9 @@ from django_durable.workflows.lost_rows import mark_lost_rows
 from django_durable.workflows.runtime import hosting, threads
 from django_durable.workflows.runtime.context import WorkflowContext, function_here, running_workflow
 from django_durable.workflows.runtime.event_loop import call_on_new_loop
-from django_durable.workflows.runtime.guards import sync_bodies, warn_about_unawaited_calls, watch_connections
+from django_durable.workflows.runtime.guards import sync_bodies, warn_about_unawaited_calls
 from django_durable.workflows.runtime.hooks import observers
+from django_durable.workflows.runtime.queries import watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
 
 NO_REFERENCES = nullcontext(())

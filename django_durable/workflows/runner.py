@@ -53,7 +53,7 @@ from django_durable.workflows.outcome import Deferrals, conclude
 from django_durable.workflows.replay.history import read_history, read_topics
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.event_loop import OwnLoopNeeded, WorkflowLoop, call_on_new_loop
-from django_durable.workflows.runtime.guards import watch_connections
+from django_durable.workflows.runtime.queries import watch_connections
 from django_durable.workflows.runtime.threads import in_thread
 from django_durable.workflows.state.activity import Activity
 from django_durable.workflows.state.host import Host

@@ -37,9 +37,10 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.runs import refusals
 from django_durable.runs.bulk import apply_to_batch
+from django_durable.runs.caller_context import inheriting_context
 from django_durable.runs.commands import acting_as, end_back_off, lock_allowed, preview, record_activity
 from django_durable.runs.enqueue import copy_turn_headers
-from django_durable.runs.headers import inheriting_context, replace_row_keys
+from django_durable.runs.headers import replace_row_keys
 from django_durable.runs.tasks import is_task
 from django_durable.workflows.calls.children import enqueue_unrecorded
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from django_durable import compat
 from django_durable.database.reuse import release_wanted_connections
-from django_durable.runs.headers import default_context
+from django_durable.runs.caller_context import default_context
 from django_durable.worker.pool.threads import SerialExecutor, ThreadPool
 from django_durable.workflows.replay.branches import CHECK_INTERVAL, cancelled_by
 from django_durable.workflows.runtime.event_loop import WorkflowLoop

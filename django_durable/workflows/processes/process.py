@@ -346,7 +346,7 @@ def _call_in_context(
     call: IsolatedCall, references: list[Reference], started: float, worker: WorkerLink
 ) -> Any:
     """Restore the run's context, tenant and trace, call the step or task, and return its value."""
-    from django_durable.runs.headers import restored
+    from django_durable.runs.caller_context import restored
     from django_durable.runs.writer import Writer
 
     run = call.run

@@ -25,10 +25,6 @@ from types import CodeType, FrameType
 from typing import Any, TypeVar
 from weakref import ref
 
-from django.db import connections
-from django.db.backends.base.base import BaseDatabaseWrapper
-from django.db.backends.signals import connection_created
-
 from django_durable import compat
 from django_durable.core.header_keys import SHIFTED_HEADER
 from django_durable.core.record_names import RETRIES
@@ -37,7 +33,6 @@ from django_durable.exceptions import InsideWorkflow
 from django_durable.registry import workflows
 from django_durable.runs.begun_steps import FIRST_ATTEMPT_MARK
 from django_durable.runs.writes import Change, CommitCheck
-from django_durable.workflows.instances.tracking import note_statement
 from django_durable.workflows.replay.branches import list_awaits
 from django_durable.workflows.replay.locks import LockWait
 from django_durable.workflows.replay.numbering import current_task, scope_here
@@ -124,7 +119,6 @@ LONG_REPLAY = (
 sync_bodies: dict[int, Run] = {}  # the runs whose sync body is executing, by thread id
 _warned: set[str] = set()
 _logged: set[tuple[str, str, str]] = set()
-_here = threading.local()
 
 logger = logging.getLogger("django_durable.bodies")
 
@@ -160,30 +154,11 @@ def _body_waits_for_thread(innermost: FrameType | None) -> bool:
     return False
 
 
-def watch_connections() -> None:
-    """Detect queries that workflows make outside steps, on this thread's connections and all new ones."""
-    if getattr(_here, "is_watched", False):
-        return
-    _here.is_watched = True
-    connection_created.connect(_watch, dispatch_uid="django_durable.writes_of_bodies")
-    for connection in connections.all(initialized_only=True):
-        _watch(None, connection)
-
-
-def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
-    compat.add_execute_wrapper(connection, _check_query)
-
-
-def _check_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool, details: Any) -> Any:
-    context = current_workflow()
-    if context is None:
-        if isinstance(sql, str):
-            note_statement(sql, params)
-        return execute(sql, params, many, details)
-    context.journal.await_children()  # The query may look for a run that the body has just started.
+def check_query(context: WorkflowContext, execute: Callable[[], Any], sql: Any, cursor: Any) -> Any:
+    """Execute a query that is made outside a step, and warn if a replay would repeat it."""
     query = QUERY.match(sql) if isinstance(sql, str) else None
     if query is None:
-        return execute(sql, params, many, details)
+        return execute()
     # A task's queries are unsafe only once it is replayed, which takes a step or a wait.
     task = context.task
     if query["write"]:
@@ -192,11 +167,11 @@ def _check_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool,
     elif task is None or task.had_begun:
         _report_query(partial(_warn_about_line, context, "query_in_body", READS_AGAIN))
     else:
-        result = execute(sql, params, many, details)
-        if task.may_be_suspended or _has_several_rows(details["cursor"]):
+        result = execute()
+        if task.may_be_suspended or _has_several_rows(cursor):
             _report_query(context.loops.queries.add)
         return result
-    return execute(sql, params, many, details)
+    return execute()
 
 
 def check_may_read(call: str) -> None:

@@ -106,7 +106,7 @@ def is_adopted() -> bool:
 
 def build_slot_context(using: str) -> Context:
     """Return the initial `contextvars.Context` for sync runs. Each run executes in its own copy of it."""
-    from django_durable.runs.headers import default_context  # This import needs the models.
+    from django_durable.runs.caller_context import default_context  # This import needs the models.
 
     context = default_context(using)
     context.run(compat.set_sync_executor, companions)
