@@ -187,7 +187,7 @@ def why_suspended(run: Any, using: str) -> Reason:
     return _explain_runs(kind, rest, run, using)
 
 
-def _add_cursor(sleep: Reason, run: Any, using: str) -> Reason:
+def _add_batch_position(sleep: Reason, run: Any, using: str) -> Reason:
     """If the run is sleeping inside `in_batches()`, add the loop's progress to the reason for its wait."""
     records = StepOutput.objects.using(using).filter(workflow_id=run.pk, name__startswith=BATCH_POSITION)
     outcome = StepOutput.objects.filter(workflow_id=run.pk, step=OuterRef("step") + 1)
@@ -374,7 +374,7 @@ class WhyWaiting:
         if run.status == Status.PENDING:
             yield from self._while_running(run, pauses)
             return
-        blockers = list(self._obstacles(run))
+        blockers = list(self._blockers(run))
         yield from pauses
         yield from blockers
         has_woken = run.wake_at is not None and run.wake_at <= run.clock
@@ -395,7 +395,7 @@ class WhyWaiting:
             yield from of_steps
             wait = self._add_cause(why_suspended(run, self.using))
             if wait.cause == Cause.SLEEPING and not (of_steps or self.in_brief):
-                wait = _add_cursor(wait, run, self.using)
+                wait = _add_batch_position(wait, run, self.using)
             if not (of_steps and wait.cause == Cause.SLEEPING):  # A step's wait is stored like a sleep.
                 yield wait
 
@@ -421,7 +421,7 @@ class WhyWaiting:
         text = _("Ready to continue, and waiting for a free worker slot.")
         return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
 
-    def _obstacles(self, run: Any) -> Iterator[Reason]:
+    def _blockers(self, run: Any) -> Iterator[Reason]:
         """Yield what prevents the run from being claimed: a missing or paused queue, or no worker for it."""
         queue = self.queues.get(run.queue)
         if queue is None:
