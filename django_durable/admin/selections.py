@@ -21,6 +21,7 @@ from django.utils.translation import gettext as _
 
 from django_durable.admin.base import find_database_problem, log_once, may
 from django_durable.admin.display import Links
+from django_durable.core.formats import CUSTOM_QUERYSET_FORMAT
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
@@ -44,7 +45,7 @@ if TYPE_CHECKING:
 P = ParamSpec("P")
 R = TypeVar("R")
 
-CUSTOM_CLASS_HEADER = {FORMAT_HEADER: 4}  # Older workers would bypass the methods of the queryset's class.
+CUSTOM_CLASS_HEADER = {FORMAT_HEADER: CUSTOM_QUERYSET_FORMAT}
 
 
 def enqueue_selection(

@@ -15,6 +15,7 @@ from pydantic_ai.tools import DeferredToolRequests, DeferredToolResults, RunCont
 
 from django_durable import arecv, aset_event
 from django_durable.agents.operations import key_calls, run_as_step
+from django_durable.core.formats import APPROVAL_SUFFIX_FORMAT
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT
@@ -23,8 +24,6 @@ from django_durable.workflows.replay.numbering import Numbering
 from django_durable.workflows.replay.records import replayed
 from django_durable.workflows.runtime.context import WorkflowContext, current_workflow
 from django_durable.workflows.runtime.threads import in_thread
-
-SUFFIX_FORMAT = 3  # Workers with an earlier format listen on the provider's id, without the suffix.
 
 Request = dict[str, Any]  # one entry in the approval event
 
@@ -145,5 +144,5 @@ def _exclude_older_workers(workflow: WorkflowContext) -> None:
     """
     run = WorkflowStatus.objects.using(workflow.using).filter(pk=workflow.run.id)
     headers = run.values_list("headers", flat=True).get()
-    if headers.get(FORMAT_HEADER, 0) < SUFFIX_FORMAT:
-        run.update(headers=headers | {FORMAT_HEADER: SUFFIX_FORMAT})
+    if headers.get(FORMAT_HEADER, 0) < APPROVAL_SUFFIX_FORMAT:
+        run.update(headers=headers | {FORMAT_HEADER: APPROVAL_SUFFIX_FORMAT})

@@ -8,6 +8,7 @@ from typing import Any
 
 from django.db.models import Q, QuerySet
 
+from django_durable.core.formats import SEALED_ERRORS_FORMAT
 from django_durable.core.header_keys import CALL_HEADER, FORMAT_HEADER
 from django_durable.core.record_names import (
     ASYNCIO_TIMER,
@@ -25,7 +26,6 @@ from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.errors import seal
 from django_durable.payloads.model_references import SELECTION
 from django_durable.runs.fingerprints import Fingerprints, rehash_with_secret
-from django_durable.runs.headers import SEALED_ERRORS_FORMAT
 
 # The columns that are written with the serializer which their row names.
 PAYLOAD_COLUMNS: dict[Any, tuple[str, ...]] = {

@@ -15,6 +15,7 @@ from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast
 
 from django_durable.conf import settings
+from django_durable.core.formats import TURNS_FORMAT
 from django_durable.core.header_keys import AFTER_HEADER, CALL_HEADER, FORMAT_HEADER, TURN_HEADER
 from django_durable.core.options import Options
 from django_durable.core.run import from_microseconds
@@ -69,7 +70,6 @@ NO_COLUMNS = dict.fromkeys(
     ("limit_keys", "partition_keys", "schedules", "own_headers", "starts"), text_array(())
 )
 INSERT_TRIES = 1000  # An insert is retried only if the run that it conflicted with has just ended.
-TURNS_FORMAT = 3  # Older workers would not start the next run in the sequence.
 HOUR = timedelta(hours=1)
 
 Parent = tuple[str | None, int | None]  # the parent's id, and the step that starts the child

@@ -8,6 +8,7 @@ from datetime import timedelta
 from typing import Any
 
 from django_durable.core.durations import LONGEST_DURATION, in_seconds
+from django_durable.core.formats import ABOUT_FORMAT, FOLLOW_UP_FORMAT, SEALED_ERRORS_FORMAT, TENANT_FORMAT
 from django_durable.core.header_keys import (
     ABOUT_HEADER,
     FORMAT_HEADER,
@@ -25,10 +26,6 @@ from django_durable.payloads.row_keys import RowKey, build_row_keys, expand_row_
 from django_durable.registry import Call, WorkflowDeclaration, find_row_keys, workflows
 from django_durable.runs.caller_context import TENANT_HOOK
 
-FOLLOW_UP_FORMAT = 3  # Older workers would neither store undos nor pass a handler its argument.
-ABOUT_FORMAT = 4  # Older workers would not copy a run's `about=` links to its children.
-SEALED_ERRORS_FORMAT = 4  # Older workers would store errors in plain form, and misread sealed ones.
-TENANT_FORMAT = 6  # Older workers lack the hook, and would execute the run in the public schema.
 SAME_DATABASE = "A failure handler is enqueued in the database of its run, so give it a queue in that one."
 
 

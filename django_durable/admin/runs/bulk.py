@@ -37,6 +37,7 @@ from django_durable.admin.runs.actions import (
     report_result,
 )
 from django_durable.admin.runs.filters import ChosenRuns, instant
+from django_durable.core.formats import SEARCH_ANYWHERE_FORMAT
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.states import FINAL, Status
 from django_durable.core.validators import PRIORITIES
@@ -55,7 +56,6 @@ NAME = "django_durable.change_runs"
 AT_ONCE = 100
 
 MAX_COUNTED = 10_000
-SEARCH_ANYWHERE_FORMAT = 6  # Earlier workers would misread such a search, and change no runs.
 TERMINAL_COMMANDS = ("cancel", "fork", "resume", "retry", "rewind")  # the verbs that `durable_runs` has too
 
 

@@ -7,6 +7,7 @@ from typing import Any
 from django.core.management.base import CommandParser
 
 from django_durable import control
+from django_durable.core.formats import PAUSES_FORMAT
 from django_durable.database import routing
 from django_durable.management.base import DurableCommand, add_database_option
 from django_durable.management.output import printable
@@ -15,7 +16,6 @@ from django_durable.runs.reasons.causes import AbleWorkers
 from django_durable.runs.reasons.waiting import describe_still_running
 from django_durable.runs.stats import count_unfinished
 
-FIRST_FORMAT_WITH_PAUSES = 6
 OLD_WORKER = "Worker {} runs a release before 0.6.0, so it ignores this pause. Stop it, or pause its queues."
 STILL_HELD = "{0} is still on hold. To end that, run `manage.py durable_limits lift {0}`."
 
@@ -48,7 +48,7 @@ class Command(DurableCommand):
                 self.stdout.write(describe_still_running(running))
         for using in routing.visible():
             for worker in AbleWorkers(using).alive:
-                if worker.format < FIRST_FORMAT_WITH_PAUSES:
+                if worker.format < PAUSES_FORMAT:
                     self.stderr.write(OLD_WORKER.format(worker), self.style.WARNING)
 
     def _resume(self, names: list[str]) -> None:

@@ -17,6 +17,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import Any, NamedTuple
 
+from django_durable.core.formats import EARLIER_CALLS_FORMAT
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.record_names import (
     CLOSE_STREAM,
@@ -38,7 +39,6 @@ from django_durable.workflows.replay.numbering import Numbering, get_branch_name
 from django_durable.workflows.replay.task_enqueues import TaskEnqueues
 from django_durable.workflows.state.journal import Journal
 
-EARLIER_CALLS_FORMAT = 8  # Older workers would repeat the calls that are set aside.
 # These calls are recognized by their order among the calls of the same name.
 COUNTED = (*VALUES, WRITE_STREAM, CLOSE_STREAM)
 # These commands set a value. They aren't set aside, because a later attempt may have set another.

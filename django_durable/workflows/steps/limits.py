@@ -18,6 +18,7 @@ from django.db import connections, transaction
 
 from django_durable.claims.rates import Answer, StartRequest, take_start, wake_if_changed
 from django_durable.conf import settings
+from django_durable.core.formats import STEP_LIMIT_FORMAT
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.run import Wait
 from django_durable.database import routing
@@ -34,7 +35,7 @@ from django_durable.workflows.runtime.driver import adrive
 from django_durable.workflows.runtime.gate import pass_gate
 from django_durable.workflows.state.caches import WaitingCalls
 
-LIMIT_HEADERS = {FORMAT_HEADER: 3}  # An older worker would make the attempt without waiting.
+LIMIT_HEADERS = {FORMAT_HEADER: STEP_LIMIT_FORMAT}
 RECHECK = 1.0  # seconds after which a call that isn't suspended notices a changed limit or a cancellation
 
 

@@ -11,6 +11,7 @@ from collections.abc import Callable, Mapping
 from typing import Any, Protocol
 
 from django_durable.conf import settings
+from django_durable.core.formats import BEGUN_FORMAT
 from django_durable.core.header_keys import BEGUN_HEADER, FORMAT_HEADER
 from django_durable.core.run import Deferred
 from django_durable.database.retry import (
@@ -42,7 +43,6 @@ from django_durable.workflows.steps.call import RecordedStepCall
 
 # In the value of a self-recording step, the key of an encoded error that makes it a failed attempt.
 RETRIED_ERROR = "exception"
-BEGUN_FORMAT = 6  # An older worker would repeat the step.
 
 
 class StepFunction(Protocol):
