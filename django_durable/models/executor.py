@@ -60,6 +60,7 @@ class Executor(models.Model):
     )
     slots = models.IntegerField(null=True, db_comment="How many sync runs it can execute at once")
     async_slots = models.IntegerField(null=True, db_comment="How many async runs it can execute at once")
+    # Two keys are not run ids: STUCK_RUNS holds `stuck_runs`, and OBSTACLES holds `obstacles`.
     steps = models.JSONField(
         null=True, db_comment="Long steps at the last heartbeat: run id -> [[number, name, seconds]]"
     )

@@ -15,7 +15,8 @@ APPROVAL_TOPIC = f"message {APPROVAL_EVENT} "  # the `wait_topic` prefix of runs
 class StepOutput(models.Model):
     """A checkpoint: the stored result or error of a step, or of another recorded call such as a sleep.
 
-    `step` is the number of that call within its run.
+    `step` is the number of that call within its run. A negative one belongs to a record that isn't a call's
+    result, such as the failed attempts of the step with the opposite number. See `core.record_names`.
     """
 
     pk = models.CompositePrimaryKey("workflow_id", "step")
@@ -31,6 +32,7 @@ class StepOutput(models.Model):
     key = models.TextField(
         null=True, db_comment="Task or key of the call, or null if its number identifies it"
     )
+    # Also holds other facts, such as the run that owns a step's undo. `runs.marks` lists them.
     fingerprints = models.TextField(null=True, db_comment="Of an enqueue: hashes of its arguments, as JSON")
     # Not part of `fingerprints`, because 0.5.0 fails a step with an undo if that column has anything new.
     digest = models.TextField(null=True, db_comment="Of a step: a keyed hash of its arguments")
@@ -159,7 +161,11 @@ class Message(models.Model):
 
 
 class StreamEntry(models.Model):
-    """One value that a run has written to a stream, or the marker of the stream's end if `closes` is set."""
+    """One value that a run has written to a stream, or the marker of the stream's end if `closes` is set.
+
+    The keys of the rows that a user has selected in the admin are stored as a stream too. See
+    `admin.selections`.
+    """
 
     pk = models.CompositePrimaryKey("workflow_id", "key", "position")
     workflow = models.ForeignKey(

@@ -502,6 +502,9 @@ class LimitHold(models.Model):
     """Records that a limit key is paused: no run or step with that key starts before `until`.
 
     This is separate from `Limit`, because a key without a limit can be paused too.
+
+    The pause of a workflow is also stored here, under its name with a prefix, until the year 9800. See
+    `models.pause`.
     """
 
     key = models.TextField(primary_key=True)

@@ -7,24 +7,16 @@ failures.
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
 
-from django_durable.core.record_names import RETRIES
-from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+from django_durable.runs.checkpoints import StoredCheckpoint
+from django_durable.runs.marks import has_begun_mark, read_begun_mark
 
 # The record's output until an attempt fails, and after a retry of the run. SQL looks for the marks in them.
 FIRST_ATTEMPT_MARK = '"is_first_attempt": true'
 RETRIED_RUN_MARK = '"is_retried_run": true'
 FIRST_ATTEMPT = f'{{{FIRST_ATTEMPT_MARK}, "until": 0, "errors": []}}'
 AFTER_RETRY = f'{{{FIRST_ATTEMPT_MARK}, {RETRIED_RUN_MARK}, "until": 0, "errors": []}}'
-
-
-def build_begun_mark(number: StepNumber, step_name: str) -> str:
-    """Return the `fingerprints` of the record."""
-    # The column `key` stays empty until an attempt fails. If a worker of version 0.7.0 saw a key there, it
-    # would give new numbers to the unfinished calls that have none.
-    return json.dumps({"step": step_name, "key": number.key})
 
 
 def add_keys(history: Mapping[int, StoredCheckpoint]) -> dict[int, StoredCheckpoint]:
@@ -35,9 +27,9 @@ def add_keys(history: Mapping[int, StoredCheckpoint]) -> dict[int, StoredCheckpo
     numbers = {row.key: abs(row.step) for row in history.values() if row.key is not None}
     completed = dict(history)
     for step, row in history.items():
-        if not _is_marked(row) or -step in history:
+        if not has_begun_mark(row) or -step in history:
             continue
-        key = json.loads(row.fingerprints or "{}")["key"]
+        key = read_begun_mark(row)["key"]
         if numbers.get(key or f":{-step}", -step) == -step:
             completed[step] = row._replace(key=key)
         else:
@@ -54,13 +46,9 @@ def find_begun_steps(
     skip work that turns out to be done, so it isn't held to the step that failed.
     """
     return {
-        -step: row._replace(step=-step, name=json.loads(row.fingerprints or "{}")["step"])
+        -step: row._replace(step=-step, name=read_begun_mark(row)["step"])
         for step, row in history.items()
-        if _is_marked(row)
+        if has_begun_mark(row)
         and -step not in history
         and not (is_task and RETRIED_RUN_MARK in (row.output or ""))
     }
-
-
-def _is_marked(row: StoredCheckpoint) -> bool:
-    return row.name == RETRIES and row.fingerprints is not None

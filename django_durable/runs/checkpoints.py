@@ -12,8 +12,6 @@ from uuid import UUID
 from django_durable.core.run import Fence, Run
 from django_durable.database.statements import plain_array, text_array
 
-BEFORE_CALLBACKS = "before_callbacks"
-
 
 class StepNumber(int):
     """An integer that gives the position of a step, or of a call such as `sleep()`, in a run's history."""
@@ -33,24 +31,9 @@ class StoredCheckpoint(NamedTuple):
     child: str | None
     completed_at: float  # Unix time, which is faster to read than a datetime
     key: str | None = None
-    fingerprints: str | None = None  # identifies an enqueue, a task's call to another run, or a begun step
+    fingerprints: str | None = None  # see `runs.marks`
     digest: str | None = None  # identifies the arguments of a step
     later: Callable[[], StoredCheckpoint] | None = None  # loads the full row if a large output was left out
-
-
-def mark_before_callbacks(fingerprints: str | None) -> str:
-    """Note in an atomic step's `fingerprints` that its `on_commit()` callbacks haven't ended."""
-    return json.dumps({**json.loads(fingerprints or "{}"), BEFORE_CALLBACKS: True})
-
-
-def is_before_callbacks(row: StoredCheckpoint) -> bool:
-    return row.fingerprints is not None and f'"{BEFORE_CALLBACKS}": true' in row.fingerprints
-
-
-def remove_callbacks_mark(fingerprints: str | None) -> str | None:
-    marks = json.loads(fingerprints or "{}")
-    marks.pop(BEFORE_CALLBACKS, None)
-    return json.dumps(marks) if marks else None
 
 
 class Checkpoint(NamedTuple):

@@ -36,8 +36,8 @@ from django_durable.payloads.model_references import collect_references
 from django_durable.payloads.row_keys import build_key, build_row_keys, expand_row_keys, parse_row_key
 from django_durable.runs import commands
 from django_durable.runs.conversion import iter_payload_tables
-from django_durable.runs.fingerprints import build_publisher_mark
 from django_durable.runs.headers import read_row_keys
+from django_durable.runs.marks import build_publisher_mark
 
 ERASE_WORKFLOW = "django_durable.erase"
 COPIES = (RESULT, GET_EVENT)  # the calls whose checkpoints hold a value of another run

@@ -18,9 +18,10 @@ from django_durable.models import Undo
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
 from django_durable.registry import Call, StepDeclaration, WorkflowDeclaration
-from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint, remove_callbacks_mark
+from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.fingerprints import dump_call, iter_fingerprints, iter_with_rehashed
 from django_durable.runs.headers import build_follow_up, build_handler_headers, build_serializer_headers
+from django_durable.runs.marks import has_other_owner
 from django_durable.runs.writes import Change
 from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.replay.records import idempotency_key
@@ -105,17 +106,11 @@ def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call
     return fingerprints[0]
 
 
-def build_owner_mark(context: WorkflowContext) -> str:
-    """Return JSON that marks a step's checkpoint as this run's, so that copies of it can be detected."""
-    return json.dumps({"undone_with": context.run.id})
-
-
 def check_not_copied(context: WorkflowContext, recorded: StoredCheckpoint) -> None:
     """Fail the run if the checkpoint of this undoable step was copied from another run.
 
     The other run may undo the step, so this one can't rely on its effect. Such copies come from importing a
     run, or from `fork()` in older releases.
     """
-    owner = remove_callbacks_mark(recorded.fingerprints)
-    if owner not in (None, build_owner_mark(context)) and not context.is_dry_run:
+    if has_other_owner(recorded, context.run.id) and not context.is_dry_run:
         raise context.stop.set(Fail(COPIED.format(step=recorded.step, name=recorded.name)))

@@ -21,7 +21,7 @@ from django_durable.database.statements import Rows
 from django_durable.exceptions import Superseded, WorkflowNotFound
 from django_durable.models import Event
 from django_durable.payloads import serializer
-from django_durable.runs.fingerprints import build_publisher_mark
+from django_durable.runs.marks import build_publisher_mark
 from django_durable.runs.ownership import still_owned
 from django_durable.runs.reports import INTERVAL
 from django_durable.runs.writes import Change

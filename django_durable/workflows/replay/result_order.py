@@ -19,7 +19,8 @@ from heapq import heappop, heappush
 from typing import Any
 
 from django_durable.core.record_names import BATCH_POSITION, ENQUEUE, SLEEP, TIMERS
-from django_durable.runs.checkpoints import StoredCheckpoint, is_before_callbacks
+from django_durable.runs.checkpoints import StoredCheckpoint
+from django_durable.runs.marks import is_before_callbacks
 from django_durable.workflows.replay.branches import Branches, shield_from_anyio
 from django_durable.workflows.replay.locks import LockWait, list_lock_waits, may_hold_a_lock, select_shared
 from django_durable.workflows.replay.numbering import Numbering, current_task

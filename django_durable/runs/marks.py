@@ -1,0 +1,73 @@
+"""Reads and writes marks, which are facts that a checkpoint stores in its `fingerprints` column.
+
+The column is named for the hashes that identify a repeated call. It holds a JSON object, whose keys depend on
+the kind of record:
+
+    Record                        Keys                                 Read and written by
+    a step with an undo           undone_with                          this module
+    an atomic step                before_callbacks                     this module
+    get_event()                   event_of                             this module
+    a step that has begun         step, key                            this module
+    an enqueue                    keys, earlier, suspended_seq, name   `runs.fingerprints.Fingerprints`
+    a task's use of other runs    calls, digest, skipped, is_fixed     `task_history.Access`
+    a task's earlier calls        reach, patches                       `task_history.EarlierPath`
+
+Some marks are compared as text, also by older workers, so don't change their spelling or add keys to them.
+Give a new fact its own column.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from django_durable.core.record_names import RETRIES
+from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+
+BEFORE_CALLBACKS = "before_callbacks"
+
+
+def mark_before_callbacks(fingerprints: str | None) -> str:
+    """Note in an atomic step's `fingerprints` that its `on_commit()` callbacks haven't ended."""
+    return json.dumps({**json.loads(fingerprints or "{}"), BEFORE_CALLBACKS: True})
+
+
+def is_before_callbacks(row: StoredCheckpoint) -> bool:
+    return row.fingerprints is not None and f'"{BEFORE_CALLBACKS}": true' in row.fingerprints
+
+
+def remove_callbacks_mark(fingerprints: str | None) -> str | None:
+    marks = json.loads(fingerprints or "{}")
+    marks.pop(BEFORE_CALLBACKS, None)
+    return json.dumps(marks) if marks else None
+
+
+def build_publisher_mark(publisher: str) -> str:
+    """Return JSON that names the run which published an event, so that `erase()` can find copies of it."""
+    return json.dumps({"event_of": publisher})
+
+
+def build_owner_mark(run_id: str) -> str:
+    """Return JSON that marks a step's checkpoint as this run's, so that copies of it can be detected."""
+    return json.dumps({"undone_with": run_id})
+
+
+def has_other_owner(row: StoredCheckpoint, run_id: str) -> bool:
+    """Return whether the checkpoint of an undoable step is marked as another run's."""
+    return remove_callbacks_mark(row.fingerprints) not in (None, build_owner_mark(run_id))
+
+
+def build_begun_mark(number: StepNumber, step_name: str) -> str:
+    """Return JSON that identifies a step in its RETRIES record. See `runs.begun_steps`."""
+    # The column `key` stays empty until an attempt fails. If a worker of version 0.7.0 saw a key there, it
+    # would give new numbers to the unfinished calls that have none.
+    return json.dumps({"step": step_name, "key": number.key})
+
+
+def has_begun_mark(row: StoredCheckpoint) -> bool:
+    return row.name == RETRIES and row.fingerprints is not None
+
+
+def read_begun_mark(row: StoredCheckpoint) -> dict[str, Any]:
+    mark: dict[str, Any] = json.loads(row.fingerprints or "{}")
+    return mark
