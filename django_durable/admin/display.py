@@ -196,9 +196,8 @@ def describe_follow_up(run: RunFacts, links: Links) -> SafeString | str:
     return format_html(text, format_html('<a href="{}">{}</a>', links.run(run.follows), short(run.follows)))
 
 
-def run_chip(run: Any) -> SafeString:
-    """Render the badge for a run. It can say "Retrying" only if `explain()` has set `run.reasons`."""
-    reasons = getattr(run, "reasons", ())
+def run_chip(run: WorkflowStatus, reasons: Sequence[Reason] = ()) -> SafeString:
+    """Render the badge for a run. It can say "Retrying" only if it gets the reasons why the run waits."""
     return status_chip(get_label(run, reasons))
 
 
@@ -425,10 +424,9 @@ class ReasonsOnPage:
         ]
 
 
-def explain(runs: Sequence[Any], using: str) -> None:
-    """Find out why each run is waiting, and store the answer in its `reasons` attribute."""
+def explain(runs: Sequence[WorkflowStatus], using: str) -> dict[str, Sequence[Reason]]:
+    """Map the id of each run to the reasons why it is waiting."""
     from django_durable.runs.reasons.waiting import reasons_in_brief
 
     found = reasons_in_brief([run.pk for run in runs if run.status not in FINAL], using)
-    for run in runs:
-        run.reasons = found.get(run.pk, ())
+    return {run.pk: found.get(run.pk, ()) for run in runs}

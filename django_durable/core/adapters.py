@@ -27,6 +27,8 @@ class Dependents(NamedTuple):
 
 
 class Adapter(Protocol):
+    """Recognizes another library's tasks. Each `run` is a `WorkflowStatus`, which this layer can't import."""
+
     # Regular expressions for stored JSON. The first matches the start of any payload that holds a message.
     # The others capture the repr() of its args and of its kwargs, which is all that a search may read.
     message_pattern: str

@@ -46,7 +46,7 @@ from django_durable.core.record_names import (
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import aware
 from django_durable.inspection.payloads import Payload
-from django_durable.models import Executor, Message
+from django_durable.models import Executor, Message, WorkflowStatus
 from django_durable.models.history import Event, StepOutput
 from django_durable.payloads.serializer import convert_to_json
 from django_durable.runs.begun_steps import FIRST_ATTEMPT_MARK
@@ -184,7 +184,7 @@ class Durations(NamedTuple):
 class History:
     """A run's steps, sleeps, waits and child runs, with their timing, reconstructed for display."""
 
-    def __init__(self, run: Any, using: str, *, around: int = 1, most: int | None = None) -> None:
+    def __init__(self, run: WorkflowStatus, using: str, *, around: int = 1, most: int | None = None) -> None:
         self.run, self.using, self._most = run, using, most or RECORDS_READ
         self.now, self.created_at = to_utc(run.clock), to_utc(run.created_at)
         self.end = to_utc(run.completed_at or run.clock)
@@ -273,6 +273,8 @@ class History:
 
     def _add_running_steps(self) -> None:
         """Add the steps that are still running to `self.calls`, according to the worker's last heartbeat."""
+        if self.run.executor_id is None:
+            return
         workers = Executor.objects.using(self.using).filter(pk=self.run.executor_id)
         if (worker := workers.values_list("heartbeat_at", "steps", named=True).first()) is None:
             return
@@ -282,7 +284,7 @@ class History:
             self._periods.append(self._find_silence(heartbeat_at, self.end))
         for number, name, seconds in (worker.steps or {}).get(self.run.pk, ()):
             begin = heartbeat_at - timedelta(seconds=seconds)
-            is_of_this_claim = heartbeat_at >= self.claimed_at
+            is_of_this_claim = self.claimed_at is not None and heartbeat_at >= self.claimed_at
             if is_of_this_claim and self.lacks_record(number):
                 call = RunCall(number=number, name=name, begin=begin, is_first_attempt=True)
                 insort(self.calls, call, key=lambda call: call.number)
@@ -458,8 +460,10 @@ class History:
         """Return when the run first became due, or when `continue_as_new()` last restarted it."""
         if self.restarted_at:
             return self.restarted_at
-        due = self.run.due_at and to_utc(self.run.due_at)
-        is_first = due and not any(seen < due for seen in self._seen_running[:1])
+        if self.run.due_at is None:
+            return self.created_at
+        due = to_utc(self.run.due_at)
+        is_first = not any(seen < due for seen in self._seen_running[:1])
         return max(due, self.created_at) if is_first else self.created_at
 
     @property
@@ -570,12 +574,13 @@ def parse_batch_position(output: Payload | None) -> BatchPosition | None:
     )
 
 
-def read_percent(run: Any) -> int | None:
+def read_percent(run: WorkflowStatus) -> int | None:
     """Return the percentage that a run has reported with progress(), or None.
 
     `run` must be annotated with `progress=REPORTED_PROGRESS`.
     """
-    return parse_percent(run.progress and convert_to_json(run.progress["start"], run.progress["tag"]))
+    progress = run.progress  # type: ignore[attr-defined]
+    return parse_percent(progress and convert_to_json(progress["start"], progress["tag"]))
 
 
 def parse_percent(reported: str | None) -> int | None:

@@ -72,7 +72,7 @@ def summarize_run(run: WorkflowStatus) -> dict[str, Any]:
     }
 
 
-def describe_run(run: Any) -> Iterator[str]:
+def describe_run(run: WorkflowStatus) -> Iterator[str]:
     """Yield the lines that describe a run: a summary, why it is waiting, its steps and its error.
 
     `run` needs the annotations `clock` (the database's time) and `progress` (REPORTED_PROGRESS).

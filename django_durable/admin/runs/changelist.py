@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from functools import cache
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from django.contrib.admin import AdminSite
 from django.contrib.admin.options import IncorrectLookupParameters
@@ -63,6 +63,7 @@ from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.reasons.causes import (
     PAUSES,
     Cause,
+    Reason,
     describe_cancellation,
     describe_crashes,
     format_error_type,
@@ -100,6 +101,35 @@ TABS = (
 
 COUNTS_VAR = "counts"  # the URL parameter that asks for the counts of a filtered list
 FURTHER = 20  # Each click on the link to older runs multiplies the time range by this factor.
+
+
+@dataclass(frozen=True, slots=True)
+class Cells:
+    """What a run's row in the list shows. Strings that aren't marked as safe have yet to be escaped."""
+
+    state: SafeString
+    summary: str
+    context: SafeString
+    time: SafeString
+    button: str
+
+
+if TYPE_CHECKING:
+
+    class ListedRun(WorkflowStatus):
+        """A run with the annotations in ROW_EXCERPTS, and the `cells` that `ListRows` gives it."""
+
+        input_start: str
+        error_start: str | None
+        cause: str | None
+        shown_attributes: dict[str, Any]
+        row_keys: list[str] | None
+        restarts: int | None
+        first_step_at: datetime | None
+        first_step: str | None
+        execution: list[Any] | None
+        last_event: str | None
+        cells: Cells
 
 
 @dataclass(frozen=True, slots=True)
@@ -258,29 +288,32 @@ class ListRows:
         self.shows_payloads = may(request, "view_payload")
         self.times, self.gettext = TimeFormat(), cache(gettext)
 
-    def complete(self, runs: Sequence[Any]) -> None:
-        """Render the table cells of each run, and store them as attributes for the list's columns to read."""
-        explain(runs, self.using)
+    def complete(self, runs: Sequence[ListedRun]) -> None:
+        """Render the table cells of each run, and store them in its `cells` for the list's columns."""
+        reasons = explain(runs, self.using)
         facts = {each.id: each for each in read_facts([run.pk for run in runs], self.using)}
         column = "completed_at" if is_sorted_by_end(self.request.GET.dict()) else "created_at"
         render_state = cache(self._render_state)
         for run in runs:
-            run.state = render_state(get_label(run, run.reasons), run.queue)
-            run.summary = self._summarize(run, run.error_start if self.shows_payloads else None, run.cause)
-            run.context = self._render_context(run)
-            run.time = self._render_time(run, getattr(run, column))
+            summary = self._summarize(run, reasons[run.pk])
             known = facts.get(run.pk)  # It is missing if the run has just been deleted.
-            run.button = self._render_button(run, known) if known else ""
             if known and (notes := self._list_notes(run, known)):
-                run.summary = format_html(
-                    '<span class="durable-notes">{}</span>{}', SafeString(" ".join(notes)), run.summary
+                summary = format_html(
+                    '<span class="durable-notes">{}</span>{}', SafeString(" ".join(notes)), summary
                 )
+            run.cells = Cells(
+                state=render_state(get_label(run, reasons[run.pk]), run.queue),
+                summary=summary,
+                context=self._render_context(run),
+                time=self._render_time(run, getattr(run, column)),
+                button=self._render_button(run, known) if known else "",
+            )
 
     def _render_state(self, label: str, queue: str) -> SafeString:
         state = '{}<span class="durable-below" title="{}">{}</span>'
         return format_html(state, status_chip(label), self.gettext("Queue"), queue)
 
-    def _render_context(self, run: Any) -> SafeString:
+    def _render_context(self, run: ListedRun) -> SafeString:
         """Render a run's arguments and priority, with links to its parent and its related model instances."""
         parts = []
         if arguments := self._format_arguments(run):
@@ -297,7 +330,7 @@ class ListRows:
             parts.append(format_html('<a href="{}">{}</a>', address, key))
         return SafeString(f'<span class="durable-below durable-context">{" ".join(parts)}</span>')
 
-    def _list_notes(self, run: Any, facts: RunFacts) -> list[str]:
+    def _list_notes(self, run: ListedRun, facts: RunFacts) -> list[str]:
         """Return HTML notes for a run's row: a badge for the state of its undo, and a progress bar.
 
         If the run is itself an undo or a failure handler, a note links to the original run.
@@ -308,7 +341,7 @@ class ListRows:
             notes.append(format_html(bar, percent, self.gettext("Progress")))
         return list(filter(None, notes))
 
-    def _render_time(self, run: Any, time: datetime) -> SafeString:
+    def _render_time(self, run: ListedRun, time: datetime) -> SafeString:
         """Render how long ago `time` was, how long the run was queued, and how long it has executed."""
         parts = []
         if run.started_at is not None:
@@ -326,14 +359,15 @@ class ListRows:
             '{}<span class="durable-below">{}</span>', self.times.render_age(time, run.clock), below
         )
 
-    def _summarize(self, run: Any, error: str | None, cause: str | None) -> SafeString | str:
+    def _summarize(self, run: ListedRun, reasons: Sequence[Reason]) -> SafeString | str:
         """Render the first reason why the run is waiting, or why it did not succeed."""
-        if run.reasons:
-            reason = run.reasons[0]
+        if reasons:
+            reason = reasons[0]
             has_next = reason.until and reason.cause == Cause.RETRY
             text = f"{reason.text} {reason.ending}" if has_next else reason.text
             is_fault = reason.needs_you and reason.cause not in PAUSES
             return format_html('<span class="durable-alarm">{}</span>', text) if is_fault else text
+        error = run.error_start if self.shows_payloads else None
         match run.status:
             case Status.ENQUEUED:
                 return self.gettext("Waiting for a free worker slot.")
@@ -341,7 +375,7 @@ class ListRows:
                 return self._describe_execution(*run.execution)
             case Status.ERROR:
                 markup = '<span class="durable-two-lines" title="{1}"><strong>{0}</strong> {1}</span>'
-                return format_html(markup, format_error_type(cause), format_message(error, run.name))
+                return format_html(markup, format_error_type(run.cause), format_message(error, run.name))
             case Status.CANCELLED if run.name == STAND_IN:
                 return gettext("Deleted, but its code is still executing")
             case Status.CANCELLED:
@@ -367,7 +401,7 @@ class ListRows:
             }
         return gettext("On %(worker)s") % {"worker": worker}
 
-    def _format_arguments(self, run: Any) -> str:
+    def _format_arguments(self, run: ListedRun) -> str:
         """Format the arguments and the attributes as `name=value`, which is what the search accepts."""
         if not self.shows_payloads:
             return ""
@@ -379,7 +413,7 @@ class ListRows:
         given = [*arguments, *((name, format_value(value)) for name, value in attributes.items())]
         return _shorten(", ".join(f"{name}={text}" for name, text in dict.fromkeys(given) if name))
 
-    def _render_button(self, run: Any, facts: RunFacts) -> SafeString | str:
+    def _render_button(self, run: ListedRun, facts: RunFacts) -> SafeString | str:
         """Render the button in a run's row: review an approval request, retry, resume, start or cancel.
 
         Return "" if the user can do none of these to the run.
@@ -398,7 +432,7 @@ class ListRows:
         return format_html(button, address, self.name_command(command.name), run.pk)
 
 
-def _measure_wait(run: Any, first_start: datetime) -> timedelta | None:
+def _measure_wait(run: ListedRun, first_start: datetime) -> timedelta | None:
     """Return how long the run was queued before it first started, or None if that is no longer known."""
     # A wait is recorded when it is over, and a restart overwrites the time of the first start.
     has_restarted = run.attempt > (run.status == Status.ERROR) or run.last_event or run.restarts
@@ -406,6 +440,6 @@ def _measure_wait(run: Any, first_start: datetime) -> timedelta | None:
     return None if has_restarted or run.first_step in WAITS or due > first_start else first_start - due
 
 
-def _render_link(address: str, label: str, run: Any) -> SafeString:
+def _render_link(address: str, label: str, run: ListedRun) -> SafeString:
     link = '<a class="durable-button durable-small" href="{}" aria-label="{} {}">{}</a>'
     return format_html(link, address, label.rstrip("…"), run.pk, label)

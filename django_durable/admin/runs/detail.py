@@ -110,7 +110,7 @@ class PublishedValue:
 class PublishedValues:
     """Loads the events, streams and pending messages for the page of one run."""
 
-    def __init__(self, run: Any, using: str, *, with_payloads: bool) -> None:
+    def __init__(self, run: WorkflowStatus, using: str, *, with_payloads: bool) -> None:
         self.run, self.using, self.with_payloads = run, using, with_payloads
 
     def read_published(self) -> list[PublishedValue]:
@@ -211,7 +211,7 @@ class Activity(NamedTuple):
 
 
 class RunPage:
-    def __init__(self, run: Any, request: HttpRequest, links: Links, using: str) -> None:
+    def __init__(self, run: WorkflowStatus, request: HttpRequest, links: Links, using: str) -> None:
         self.run, self.request, self.links, self.using = run, request, links, using
         self.may_see_payloads = may(request, "view_payload")
         self.error = Payload.of(run, "error")
@@ -220,18 +220,18 @@ class RunPage:
             raise Http404  # The run has just been deleted.
         self.facts = facts
         self.is_task = is_task(run)
+        self.reasons = () if run.status in FINAL else why_waiting(run.pk, using)
 
     def build_context(self) -> dict[str, Any]:
         run, request, may_see = self.run, self.request, self.may_see_payloads
-        run.reasons = () if run.status in FINAL else why_waiting(run.pk, self.using)
         problems = list(self._list_problems())
         # Omit the reasons about retries, because the failure notices describe those in more detail.
-        reasons = [reason for reason in run.reasons if not (problems and reason.cause == Cause.RETRY)]
+        reasons = [reason for reason in self.reasons if not (problems and reason.cause == Cause.RETRY)]
         values = PublishedValues(run, self.using, with_payloads=may_see)
         unread = values.read_pending()
         steps = self._build_step_page()
         message = self._build_message_form() if unread or not self._is_plain_task else None
-        status = run_chip(run)
+        status = run_chip(run, self.reasons)
         given, output = Payload.of(run, "input"), Payload.of(run, "output")
         return {
             "is_task": self.is_task,
@@ -307,7 +307,7 @@ class RunPage:
             start = find_start_near(history, self._failed_step)
         else:
             start = 0 if self.run.status == Status.SUCCESS else len(history.calls)
-        steps = Steps(history, self.links, with_payloads=self.may_see_payloads)
+        steps = Steps(history, self.links, self.reasons, with_payloads=self.may_see_payloads)
         page = steps.build_page(start, only_failed=only_failed)
         repeating = [self.commands[name] for name in ("fork", "rewind") if name in self.commands]
         for row in page.rows:
@@ -370,7 +370,7 @@ class RunPage:
     def _list_problems(self) -> Iterator[FailureNotice]:
         run, history = self.run, self._current
         failure = self.error.failure(run.name) if self.error else None
-        steps = Steps(history, self.links, with_payloads=False)
+        steps = Steps(history, self.links, self.reasons, with_payloads=False)
         if run.status == Status.ERROR:
             yield self._describe_failure(failure, steps)
         elif run.status == PARKED:
@@ -396,7 +396,7 @@ class RunPage:
                 title = _("Step %(step)s failed (attempt %(attempt)s of %(most)s)")
                 title = title if most else _("Step %(step)s failed (attempt %(attempt)s)")
                 yield FailureNotice(title % words, row.failure, self._describe_next_attempt(row.next_attempt))
-            if run.attempt and run.status == Status.DELAYED:
+            if run.attempt and run.status == Status.DELAYED and run.delay_until:
                 title = _("Attempt %(attempt)s of %(most)s failed")
                 title = title if run.attempt < run.max_attempts else _("Attempt %(attempt)s failed")
                 words = {"attempt": run.attempt, "most": run.max_attempts}
@@ -424,7 +424,7 @@ class RunPage:
 
     def _describe_next_attempt(self, due: datetime | None) -> str:
         now = self._current.now
-        if self.run.status != Status.PENDING and any(reason.cause in PAUSES for reason in self.run.reasons):
+        if self.run.status != Status.PENDING and any(reason.cause in PAUSES for reason in self.reasons):
             if due is not None and due > now:
                 return _("Next attempt at %(time)s, if the pause is over by then.") % {
                     "time": format_time(due)
@@ -433,7 +433,7 @@ class RunPage:
         if due is not None and due > now:
             words = {"time": format_time(due), "duration": length(due - now)}
             return _("Next attempt at %(time)s, in %(duration)s.") % words
-        if self._current.is_worker_silent or any(reason.limit_key for reason in self.run.reasons):
+        if self._current.is_worker_silent or any(reason.limit_key for reason in self.reasons):
             return ""  # The reason below says what holds it up.
         if self.run.status == Status.PENDING:
             return _("A worker is retrying it now.")
@@ -447,8 +447,10 @@ class RunPage:
             buttons.append(Button(command.name, str(command.label), address, style="main"))
         if may(self.request, "fork_workflow") and self.may_see_payloads:
             address = self.links.to("workflowstatus", run.pk, page="again")
-            stored = convert_to_json(run.input_beginning, run.serialization)
-            why_disabled = explain_not_again(self.facts, run.input_size, stored)
+            given = Payload.of(run, "input")
+            assert given is not None, "every run has an input"
+            stored = convert_to_json(given.beginning, run.serialization)
+            why_disabled = explain_not_again(self.facts, given.size, stored)
             buttons.append(Button("again", _("Run again…"), address, asks=True, why_disabled=why_disabled))
         if "cancel" in self.commands and self.commands["cancel"].allows(self.facts):
             buttons.append(

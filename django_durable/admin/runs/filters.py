@@ -111,7 +111,7 @@ class OpenApproval(NamedTuple):
     arguments: str
 
 
-def calls_to_approve(run: Any, using: str) -> list[OpenApproval]:
+def calls_to_approve(run: WorkflowStatus, using: str) -> list[OpenApproval]:
     """Return the run's tool calls that have not been approved or denied yet."""
     events = Event.objects.using(using).filter(workflow_id=run.pk, key=APPROVAL_EVENT)
     event = events.first() if run.status == Status.WAITING else None

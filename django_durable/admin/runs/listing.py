@@ -20,7 +20,7 @@ from django_durable.models import WorkflowStatus
 
 if TYPE_CHECKING:
     from django_durable.admin.runs.actions import RunCommand
-    from django_durable.admin.runs.changelist import BoundedList
+    from django_durable.admin.runs.changelist import BoundedList, ListedRun
 
 
 def _applies_to_list(command: RunCommand, status: str) -> bool:
@@ -127,21 +127,21 @@ class RunListAdmin(ReadOnlyAdmin):
         )
 
     @admin.display(description=_("status"))
-    def status_label(self, run: Any) -> Any:
-        return run.state
+    def status_label(self, run: ListedRun) -> str:
+        return run.cells.state
 
     @admin.display(description=_("details"))
-    def summary(self, run: Any) -> SafeString:
-        return SafeString(conditional_escape(run.summary) + run.context)
+    def summary(self, run: ListedRun) -> SafeString:
+        return SafeString(conditional_escape(run.cells.summary) + run.cells.context)
 
     @admin.display(description=_("created"), ordering="created_at")
-    def created(self, run: Any) -> Any:
-        return run.time
+    def created(self, run: ListedRun) -> str:
+        return run.cells.time
 
     @admin.display(description=_("finished"), ordering="completed_at")
-    def finished(self, run: Any) -> Any:
-        return run.time
+    def finished(self, run: ListedRun) -> str:
+        return run.cells.time
 
     @admin.display(description=_("action"), empty_value="")
-    def button(self, run: Any) -> Any:
-        return run.button
+    def button(self, run: ListedRun) -> str:
+        return run.cells.button

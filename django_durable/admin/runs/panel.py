@@ -69,7 +69,7 @@ def _build_panel(site: AdminSite, request: HttpRequest, keys: Sequence[str], usi
         )
         found = visible.using(using).filter(is_about(keys)).defer("input", "output", "error")
         runs = list(found.order_by("-created_at", "-id")[:MAX_SHOWN])
-        explain(runs, using)
+        reasons = explain(runs, using)
         return {
             "database": routing.pinned(),
             "url": links and links.runs(about=keys[-1]),
@@ -78,7 +78,7 @@ def _build_panel(site: AdminSite, request: HttpRequest, keys: Sequence[str], usi
                     "name": run.name,
                     "id": short(run.pk),
                     "url": links and links.run(run.pk),
-                    "status": run_chip(run),
+                    "status": run_chip(run, reasons[run.pk]),
                     "created": moment(run.created_at),
                     "finished": moment(run.completed_at),
                 }

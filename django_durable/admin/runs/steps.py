@@ -41,7 +41,7 @@ from django_durable.inspection.history import (
 from django_durable.inspection.payloads import Payload, Retries, parse_retries
 from django_durable.models import WorkflowStatus
 from django_durable.payloads.errors import Failure
-from django_durable.runs.reasons.causes import format_time
+from django_durable.runs.reasons.causes import Reason, format_time
 from django_durable.runs.reasons.waiting import describe_batch_position
 from django_durable.runs.tasks import is_adapter_task
 
@@ -153,9 +153,13 @@ class Steps:
     Stored results and errors are loaded only for the rows that are shown.
     """
 
-    def __init__(self, history: History, links: Links, *, with_payloads: bool) -> None:
+    def __init__(
+        self, history: History, links: Links, reasons: Sequence[Reason] = (), *, with_payloads: bool
+    ) -> None:
         self.history, self.run = history, history.run
         self.links, self.with_payloads = links, with_payloads
+        self.reasons = reasons  # why the run is waiting
+        self._reasons_of_children: dict[str, Sequence[Reason]] = {}
 
     def build_page(self, start: int, *, only_failed: bool = False) -> StepPage:
         """Return a page of timeline rows, beginning with the call at index `start`.
@@ -196,16 +200,18 @@ class Steps:
         rows: Any = steps.annotate(**columns).values_list("step", "serialization", *columns, named=True)
         return {row.step: row for row in rows}
 
-    def _read_children(self, ids: list[str]) -> dict[str, Any]:
+    def _read_children(self, ids: list[str]) -> dict[str, WorkflowStatus]:
         if not ids:
             return {}
         runs = WorkflowStatus.objects.using(self.history.using).filter(pk__in=ids)
         children = list(runs.only(*CHILD_COLUMNS).annotate(clock=ClockTimestamp()))
         if waiting := [child for child in children if child.status in (Status.WAITING, Status.DELAYED)]:
-            explain(waiting, runs.db)  # Their chips say whether they are retrying.
+            self._reasons_of_children |= explain(
+                waiting, runs.db
+            )  # Their chips say whether they are retrying.
         return {child.pk: child for child in children}
 
-    def _build_row(self, call: RunCall, payloads: dict[int, Any], child: Any) -> StepRow:
+    def _build_row(self, call: RunCall, payloads: dict[int, Any], child: WorkflowStatus | None) -> StepRow:
         title, detail = describe_call(call.name)
         is_wait = call.name == SLEEP or call.name in WAITS
         is_ours = call.name.startswith("durable.") and call.name != RETRIES
@@ -297,7 +303,7 @@ class Steps:
             row.note = text % {"time": format_time(call.until)} if row.is_in_progress else _("Interrupted")
         row.bars = [TimelineBar(row.begin, row.end or row.begin, "waiting" if row.is_in_progress else "wait")]
 
-    def _add_child(self, row: StepRow, call: RunCall, child: Any) -> None:
+    def _add_child(self, row: StepRow, call: RunCall, child: WorkflowStatus | None) -> None:
         row.kind = "child"
         result = call.record if call.record and call.record.name == RESULT else None
         if child is None:
@@ -309,7 +315,7 @@ class Steps:
         suffix = child.pk.removeprefix(f"{self.run.pk}-")  # By default, a child's id extends its parent's.
         if suffix != str(call.number):
             row.detail = short(child.pk) if suffix == child.pk else f"…-{suffix}"
-        row.status = run_chip(child)
+        row.status = run_chip(child, self._reasons_of_children.get(child.pk, ()))
         if call.name == RESULT and not row.is_copied:  # The call that started it is not in this row.
             row.begin = max(to_utc(child.created_at), self.history.created_at)
         end = to_utc(child.completed_at or child.clock)
@@ -349,7 +355,7 @@ class Steps:
             if woken_at <= history.now:
                 title, begin = _("Queued"), max(begin, woken_at)
             else:  # A wait for a limit key and a pause between batches leave no record.
-                detail = next((reason.limit_key for reason in self.run.reasons if reason.limit_key), "")
+                detail = next((reason.limit_key for reason in self.reasons if reason.limit_key), "")
                 title = _("Wait for limit key") if detail else _("Wait")
                 note = _("Until %(time)s") % {"time": format_time(woken_at)}
                 begin = max(begin, history.claimed_at or begin)

@@ -207,18 +207,19 @@ def _describe_skipped(chosen: SelectedRuns, verb: str, outdated: int = 0) -> str
     return f"{total:,} {verb}: {', '.join(filter(None, parts))}" if total else ""
 
 
-def _get_error(run: Any, reasons: Sequence[Reason]) -> str | None:
+def _get_error(run: WorkflowStatus, reasons: Sequence[Reason]) -> str | None:
     """Return the class name of the last error of a failed or retrying run."""
     if run.status == Status.ERROR:
-        return format_error_type(run.cause)
+        return format_error_type(run.cause)  # type: ignore[attr-defined]  # an annotation
     return next((reason.error for reason in reasons if reason.error), None)
 
 
 def _find_run(run_id: str) -> WorkflowStatus:
     """Return the run that has this id, or else the only one whose id starts with it."""
     using = find_database(run_id)
+    annotations = {"clock": ClockTimestamp(), "progress": REPORTED_PROGRESS}
     exact, by_prefix = (
-        build_queryset(filters, using).annotate(clock=ClockTimestamp(), progress=REPORTED_PROGRESS)
+        build_queryset(filters, using).annotate(**annotations)
         for filters in (Filters(ids=run_id), Filters(id_prefix=run_id))
     )
     found: list[WorkflowStatus] = list(exact) or list(by_prefix[:MAX_SUGGESTED])

@@ -149,12 +149,14 @@ def format_error_type(path: str | None) -> str:
     return (path or "").rpartition(":")[2].rpartition(".")[2]
 
 
-def has_timed_out(run: Any) -> bool:
+def has_timed_out(run: WorkflowStatus) -> bool:
     """Return whether the run was cancelled after its deadline had passed."""
-    return run.status == Status.CANCELLED and run.deadline is not None and run.deadline <= run.completed_at
+    if run.status != Status.CANCELLED or run.deadline is None or run.completed_at is None:
+        return False
+    return run.deadline <= run.completed_at
 
 
-def get_label(run: Any, reasons: Sequence[Reason]) -> str:
+def get_label(run: WorkflowStatus, reasons: Sequence[Reason]) -> str:
     """Return the status to display, given why the run waits: TIMED_OUT, RETRYING or its stored status."""
     if has_timed_out(run):
         return TIMED_OUT
@@ -162,7 +164,7 @@ def get_label(run: Any, reasons: Sequence[Reason]) -> str:
     return RETRYING if is_retrying else str(run.status)
 
 
-def describe_cancellation(run: Any, error: str | None) -> str:
+def describe_cancellation(run: WorkflowStatus, error: str | None) -> str:
     """Return a message that says why a run was cancelled, including any reason in its stored `error`."""
     if has_timed_out(run):
         if run.timeout is None:

@@ -48,7 +48,7 @@ class FullLimits:
     It checks the limits of the queue, of its partitions and of the runs' limit keys.
     """
 
-    def __init__(self, queue: Queue, runs: Sequence[Any], using: str) -> None:
+    def __init__(self, queue: Queue, runs: Sequence[WorkflowStatus], using: str) -> None:
         """Load the current usage and remaining capacity of every limit that applies to `runs`."""
         self.queue = queue
         self.using = using
@@ -60,7 +60,7 @@ class FullLimits:
         self.capacity = self.counter.capacity
         self._reasons: dict[tuple[str, str | None], list[Reason]] = {}
 
-    def explain(self, run: Any) -> Iterator[Reason]:
+    def explain(self, run: WorkflowStatus) -> Iterator[Reason]:
         """Yield a reason for each limit that has no capacity for this run."""
         if self.capacity.queue is not None and self.capacity.queue <= 0:
             yield from self._once("queue", None, lambda: self._explain_queue(run.clock))
@@ -78,7 +78,7 @@ class FullLimits:
             self._reasons[kind, name] = list(find())
         return self._reasons[kind, name]
 
-    def explain_worker_limit(self, run: Any, workers: Sequence[Executor]) -> Reason | None:
+    def explain_worker_limit(self, run: WorkflowStatus, workers: Sequence[Executor]) -> Reason | None:
         """Return a reason if every worker has reached the per-worker limit of the queue or the partition."""
         most, of_partition = self.limits.worker_concurrency, self.limits.partition_worker_concurrency
         if not workers or (most is None and of_partition is None):

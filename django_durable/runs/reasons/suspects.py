@@ -41,7 +41,7 @@ def find_suspects(queues: Sequence[str], most: int, using: str) -> QuerySet[Any]
     return select_suspects(ids, using).order_by("-crashes", "seq")
 
 
-def count_suspected_crashes(run: Any, using: str) -> int:
+def count_suspected_crashes(run: WorkflowStatus, using: str) -> int:
     """Return how many crashes an unfinished run is suspected of, or 0 if it isn't a suspect."""
     if run.status in FINAL or run.claims < SUSPECT_AFTER:
         return 0

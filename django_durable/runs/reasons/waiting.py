@@ -64,7 +64,7 @@ EXPLAINING_FIELDS = (
 )
 
 
-def _is_deferred_for_code(run: Any) -> bool:
+def _is_deferred_for_code(run: WorkflowStatus) -> bool:
     """Return whether a worker delayed the run because its workflow's code was missing or incompatible."""
     # No flag records this. Such a run keeps its queue position, and has an error that no attempt raised.
     if run.seq is None or not run.error:
@@ -72,15 +72,17 @@ def _is_deferred_for_code(run: Any) -> bool:
     return not run.attempt or run.error != (run.failed_attempts or [{}])[-1].get("error")
 
 
-def _is_skipped(run: Any, workers: AbleWorkers) -> bool:
+def _is_skipped(run: WorkflowStatus, workers: AbleWorkers) -> bool:
     """Return whether a live worker put this run back in the queue because it doesn't know the workflow."""
     # After putting back many runs of a workflow, a worker stops claiming them, so they stay queued.
-    is_unknown = bool(run.error) and format_error_type(summary(run.error).type) == UnknownWorkflow.__name__
+    if not run.error:
+        return False
+    is_unknown = format_error_type(summary(run.error).type) == UnknownWorkflow.__name__
     return is_unknown and not run.attempt and workers.registered.get(run.last_executor) in workers.alive
 
 
-def _explain_missing_code(run: Any) -> Reason:
-    kind = format_error_type(summary(run.error).type)
+def _explain_missing_code(run: WorkflowStatus) -> Reason:
+    kind = format_error_type(summary(run.error or "").type)
     if kind == UnknownWorkflow.__name__:
         text = _("No worker has the code for '%(name)s'.") % {"name": run.name}
     else:
@@ -113,10 +115,11 @@ def describe_still_running(count: int) -> str:
     return text % {"count": f"{count:,}"}
 
 
-def why_delayed(run: Any) -> Reason:
+def why_delayed(run: WorkflowStatus) -> Reason:
     """Explain why a delayed run is not queued yet."""
     if _is_deferred_for_code(run):
         return _explain_missing_code(run)
+    assert run.delay_until is not None, "a constraint requires it"
     if run.delay_until <= run.clock:
         text = _("Due, and waiting for a worker to queue it.")
         return Reason(cause=Cause.DELAYED, text=text, since=run.delay_until)
@@ -127,13 +130,13 @@ def why_delayed(run: Any) -> Reason:
     return Reason(cause=Cause.DELAYED, text=text, until=run.delay_until)
 
 
-def awaits_turn(run: Any) -> bool:
+def awaits_turn(run: WorkflowStatus) -> bool:
     """Return whether the run is waiting for its turn among runs that must execute one at a time."""
     # Such a run is stored as delayed, with a marker in place of a real time.
     return run.delay_until is not None and aware(run.delay_until) == AWAITING_TURN
 
 
-def explain_turn(run: Any, using: str) -> Reason:
+def explain_turn(run: WorkflowStatus, using: str) -> Reason:
     """Return a `Reason` that names the run that goes before this one, as with `ordered=True`."""
     turns = Turn.objects.using(using).exclude(state="left")
     key = Turn.objects.filter(workflow_id=run.pk).order_by("-position").values("key")[:1]
@@ -144,7 +147,7 @@ def explain_turn(run: Any, using: str) -> Reason:
     return Reason(cause=Cause.TURN, text=text, runs=(first,), limit_key=run.limit_key)
 
 
-def why_retrying(run: Any, record: str | None) -> Reason:
+def why_retrying(run: WorkflowStatus, record: str | None) -> Reason:
     """Explain why a run is waiting to retry a step, given the JSON record of the step's attempts."""
     state = json.loads(record or "{}")
     errors = state.get("errors") or [None]
@@ -169,7 +172,7 @@ def _explain_retry(
     return Reason(cause=Cause.RETRY, text=f"{text}: {kind}." if kind else f"{text}.", error=kind, until=until)
 
 
-def why_suspended(run: Any, using: str) -> Reason:
+def why_suspended(run: WorkflowStatus, using: str) -> Reason:
     """Explain what a suspended run that is not due waits for."""
     if not run.wait_topic:
         text = (
@@ -187,7 +190,7 @@ def why_suspended(run: Any, using: str) -> Reason:
     return _explain_runs(kind, rest, run, using)
 
 
-def _add_batch_position(sleep: Reason, run: Any, using: str) -> Reason:
+def _add_batch_position(sleep: Reason, run: WorkflowStatus, using: str) -> Reason:
     """If the run is sleeping inside `in_batches()`, add the loop's progress to the reason for its wait."""
     records = StepOutput.objects.using(using).filter(workflow_id=run.pk, name__startswith=BATCH_POSITION)
     outcome = StepOutput.objects.filter(workflow_id=run.pk, step=OuterRef("step") + 1)
@@ -209,7 +212,7 @@ def has_missed_heartbeats(worker: Any, now: datetime) -> bool:
     return silence.total_seconds() > MISSED_HEARTBEATS * settings().heartbeat_interval
 
 
-def check_worker(run: Any, workers: AbleWorkers) -> Reason | None:
+def check_worker(run: WorkflowStatus, workers: AbleWorkers) -> Reason | None:
     """Return a `Reason` if the run's worker is gone or has missed its heartbeats, otherwise None."""
     worker = workers.registered.get(run.executor_id)
     if worker is None:
@@ -228,7 +231,7 @@ def check_worker(run: Any, workers: AbleWorkers) -> Reason | None:
     return Reason(cause=Cause.WORKER_SILENT, text=text, todo=todo, since=since, until=until)
 
 
-def _explain_event(id_and_key: str, run: Any, using: str) -> Reason:
+def _explain_event(id_and_key: str, run: WorkflowStatus, using: str) -> Reason:
     """Return the `Reason` for a run that is waiting for another run to publish an event."""
     # A space separates the run id from the event key, but both may also contain spaces.
     words = id_and_key.split(" ")
@@ -240,7 +243,7 @@ def _explain_event(id_and_key: str, run: Any, using: str) -> Reason:
     return Reason(cause=Cause.EVENT, text=text, topic=key, runs=(publisher,), until=run.wake_at)
 
 
-def _explain_runs(kind: str, rest: str, run: Any, using: str) -> Reason:
+def _explain_runs(kind: str, rest: str, run: WorkflowStatus, using: str) -> Reason:
     if kind == "run":
         text = _("Waiting for the result of run %(id)s.") % {"id": rest}
         return Reason(cause=Cause.RUN, text=text, runs=(rest,), until=run.wake_at)
@@ -253,8 +256,9 @@ def _explain_runs(kind: str, rest: str, run: Any, using: str) -> Reason:
             "Waiting for %(count)s child runs.",
             count,
         )
-        facts = {"used": count, "runs": ids[:MAX_RUNS], "until": run.wake_at}
-        return Reason(cause=Cause.RUN, text=text % {"count": count}, **facts)
+        return Reason(
+            cause=Cause.RUN, text=text % {"count": count}, used=count, runs=ids[:MAX_RUNS], until=run.wake_at
+        )
     others = [topic.partition(" ")[2] for topic in run.wait_topics or () if topic.startswith("run ")]
     text = _("Waiting for one of several messages, events or runs.")
     if topics := [each.partition(" ")[2] for each in run.wait_topics or () if each.startswith("message ")]:
@@ -323,7 +327,9 @@ class WhyWaiting:
     Each run needs an attribute `clock`: the database time at which it was read.
     """
 
-    def __init__(self, runs: Sequence[Any], using: str, *, in_brief: bool = False, depth: int = 0) -> None:
+    def __init__(
+        self, runs: Sequence[WorkflowStatus], using: str, *, in_brief: bool = False, depth: int = 0
+    ) -> None:
         """Prepare to explain why `runs` are waiting."""
         self.runs = [run for run in runs if run.status not in FINAL]
         self._begun = [run.pk for run in runs if run.status in BEGUN]
@@ -332,7 +338,7 @@ class WhyWaiting:
         self.depth = depth  # the level of recursion into awaited runs
         self._limits: dict[str, FullLimits] = {}
 
-    def explain(self, run: Any) -> tuple[Reason, ...]:
+    def explain(self, run: WorkflowStatus) -> tuple[Reason, ...]:
         """Return why the run is waiting, with the reasons that need a person first."""
         found = list(self._reasons(run)) if run.status not in FINAL else []
         return tuple(sorted(found, key=lambda reason: not reason.needs_you))
@@ -365,11 +371,11 @@ class WhyWaiting:
         """Map run ids to the reasons why their steps are waiting on a rate-limited or paused limit key."""
         return explain_waiting_steps(self._begun, self.using)
 
-    def _explain_steps(self, run: Any) -> list[Reason]:
+    def _explain_steps(self, run: WorkflowStatus) -> list[Reason]:
         retrying = [why_retrying(run, self.retries[run.pk])] if run.pk in self.retries else []
         return retrying + self.waiting_steps.get(run.pk, [])
 
-    def _reasons(self, run: Any) -> Iterator[Reason]:
+    def _reasons(self, run: WorkflowStatus) -> Iterator[Reason]:
         pauses = [explain_pause(pause) for pause in self.pauses if run.name in list_names(pause.name)]
         if run.status == Status.PENDING:
             yield from self._while_running(run, pauses)
@@ -399,7 +405,7 @@ class WhyWaiting:
             if not (of_steps and wait.cause == Cause.SLEEPING):  # A step's wait is stored like a sleep.
                 yield wait
 
-    def _while_running(self, run: Any, pauses: Sequence[Reason]) -> Iterator[Reason]:
+    def _while_running(self, run: WorkflowStatus, pauses: Sequence[Reason]) -> Iterator[Reason]:
         if silent := check_worker(run, self.workers):
             yield silent
             yield from pauses
@@ -408,7 +414,7 @@ class WhyWaiting:
             yield from (replace(pause, text=f"{pause.text} {text}") for pause in pauses)
         yield from self._explain_steps(run)
 
-    def _explain_woken(self, run: Any) -> Reason:
+    def _explain_woken(self, run: WorkflowStatus) -> Reason:
         """Explain why a suspended run that is due has not continued."""
         if run.claim_seq is None:  # It no longer counts toward limits, so it has to be queued again.
             text = _("Due, and waiting for a worker to queue it.")
@@ -421,7 +427,7 @@ class WhyWaiting:
         text = _("Ready to continue, and waiting for a free worker slot.")
         return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
 
-    def _blockers(self, run: Any) -> Iterator[Reason]:
+    def _blockers(self, run: WorkflowStatus) -> Iterator[Reason]:
         """Yield what prevents the run from being claimed: a missing or paused queue, or no worker for it."""
         queue = self.queues.get(run.queue)
         if queue is None:
@@ -437,7 +443,7 @@ class WhyWaiting:
         if missing is not None:
             yield missing
 
-    def _in_line(self, run: Any, *, is_blocked: bool) -> Iterator[Reason]:
+    def _in_line(self, run: WorkflowStatus, *, is_blocked: bool) -> Iterator[Reason]:
         if run.expires_at is not None and run.expires_at <= run.clock:
             text = _("It has expired and will be cancelled.")
             yield Reason(cause=Cause.EXPIRED, text=text, since=run.expires_at)
@@ -456,13 +462,13 @@ class WhyWaiting:
             self._limits[queue] = FullLimits(self.queues[queue], of_queue, self.using)
         return self._limits[queue]
 
-    def _full_limits(self, run: Any) -> list[Reason]:
+    def _full_limits(self, run: WorkflowStatus) -> list[Reason]:
         limits = self._get_limits(run.queue)
         found = list(limits.explain(run))
         of_workers = limits.explain_worker_limit(run, self.workers.able(run))
         return found if of_workers is None else [*found, of_workers]
 
-    def _position(self, run: Any, *, is_blocked: bool) -> Iterator[Reason]:
+    def _position(self, run: WorkflowStatus, *, is_blocked: bool) -> Iterator[Reason]:
         """Yield a `Reason` that says how many runs are ahead of this queued one, or that it starts next."""
         woken = self._count_woken_ahead(run)
         if not (is_blocked or woken.runs) and run.pk in _next_to_start(run.queue, self._paused, self.using):
@@ -474,7 +480,7 @@ class WhyWaiting:
         if position := _explain_position(run.queue, [higher, earlier, woken]):
             yield position
 
-    def _position_of_woken(self, run: Any) -> Reason | None:
+    def _position_of_woken(self, run: WorkflowStatus) -> Reason | None:
         """Return a `Reason` that says how many runs are ahead of this due one, or None if it goes next."""
         ahead = [self._count_woken_ahead(run)]
         higher = self._line(run.queue).filter(rank__lt=run.rank)
@@ -491,12 +497,12 @@ class WhyWaiting:
         line: QuerySet[Any] = WorkflowStatus.objects.using(self.using).filter(queue=queue, line__isnull=False)
         return line.exclude(name__in=self._paused)
 
-    def _count_woken_ahead(self, run: Any) -> Ahead:
+    def _count_woken_ahead(self, run: WorkflowStatus) -> Ahead:
         place = {"queue": run.queue, "rank": run.rank, "wake_at": run.wake_at and aware(run.wake_at)}
         params = {**place, "paused": self._paused or None, "most": MAX_AHEAD + 1}
         return Ahead(*statements.fetch("select_woken_ahead", params, self.using)[0])
 
-    def _next(self, run: Any) -> Reason:
+    def _next(self, run: WorkflowStatus) -> Reason:
         able = self.workers.able(run)
         running = WorkflowStatus.objects.using(self.using).filter(executor__in=[worker.pk for worker in able])
         count = running.count()

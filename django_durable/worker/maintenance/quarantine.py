@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import Any, TypedDict
+from typing import TypedDict
 from uuid import UUID
 
 from django.db.models import Max
@@ -83,14 +83,14 @@ def _was_lost_with_database(executor: UUID, using: str) -> bool:
     return not heartbeat_at or server_start > microseconds(aware(heartbeat_at[0]))
 
 
-def _read_progress(run: Any, using: str) -> list[int | None]:
+def _read_progress(run: WorkflowStatus, using: str) -> list[int | None]:
     """Return a value that changes whenever the run records a step or calls continue_as_new()."""
     steps = StepOutput.objects.using(using).filter(workflow_id=run.pk)
     recorded_at = steps.aggregate(last=Max("completed_at"))["last"]
     return [run.headers.get(RESTARTS_HEADER), recorded_at and microseconds(aware(recorded_at))]
 
 
-def _list_earlier_records(run: Any, progress: list[int | None]) -> Iterator[CrashRecord]:
+def _list_earlier_records(run: WorkflowStatus, progress: list[int | None]) -> Iterator[CrashRecord]:
     """Yield the crashes recorded since the run last made progress or was given a fresh start."""
     # An imported run may have any JSON value as its activity. It was resumed, so the search ends there.
     for entry in reversed(run.activity if isinstance(run.activity, list) else []):
@@ -101,7 +101,7 @@ def _list_earlier_records(run: Any, progress: list[int | None]) -> Iterator[Cras
                 yield entry["evidence"]
 
 
-def _points_to(run: Any, record: CrashRecord, using: str) -> bool:
+def _points_to(run: WorkflowStatus, record: CrashRecord, using: str) -> bool:
     """Return whether the run is the only explanation for a crash."""
     exempt = run.headers.get(EXEMPT_CRASHES_HEADER)  # An imported run can have arbitrary headers.
     if isinstance(exempt, list) and record["executor"] in exempt:
