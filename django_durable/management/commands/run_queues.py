@@ -22,7 +22,7 @@ from django.db import (
     connections,
 )
 
-from django_durable import discovery, logs
+from django_durable import discovery
 from django_durable.checks import REMEDY, get_driver_problem
 from django_durable.core import debugger
 from django_durable.core.command_line import find_command_line
@@ -32,6 +32,7 @@ from django_durable.database import routing
 from django_durable.database.connections import close_unless_in_transaction
 from django_durable.database.errors import get_sqlstate
 from django_durable.exceptions.messages import first_line
+from django_durable.management import log_setup
 from django_durable.management.base import NOT_MIGRATED, missing_migrations, require_postgres
 from django_durable.worker import forks, supervisor
 from django_durable.worker.options import (
@@ -104,7 +105,7 @@ class Command(BaseCommand):
     def handle(self, *args: Any, **options: Any) -> None:
         _require_driver()
         options = {name: in_seconds(value) for name, value in options.items()}  # for call_command()
-        undo = logs.configure(options["verbosity"], options["format"])
+        undo = log_setup.configure(options["verbosity"], options["format"])
         self.requests.install()
         _set_connection_timeouts()
         try:
