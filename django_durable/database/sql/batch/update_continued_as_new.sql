@@ -8,22 +8,22 @@
 --   planner    no sorts
 --   locks      the rows it writes
 --   returns    the run's id
-WITH {{own_run}}, steps AS (
+WITH {{own_run}}, deleted_steps AS (
     DELETE FROM durable_step_output AS s
     WHERE s.workflow_id = (SELECT owned.id FROM owned)
-), undos AS (
+), deleted_undos AS (
     DELETE FROM durable_undo AS u WHERE u.workflow_id = (SELECT owned.id FROM owned)
 ), received AS MATERIALIZED (
     SELECT m.id, m.idempotency_key
     FROM durable_message AS m
     WHERE m.workflow_id = (SELECT owned.id FROM owned) AND m.consumed_step > 0
-), forgotten AS (
+), deleted_messages AS (
     DELETE FROM durable_message AS m WHERE m.id = ANY(ARRAY(SELECT id FROM received WHERE idempotency_key IS NULL))
-), known AS (
+), kept_messages AS (
     UPDATE durable_message AS m
     SET consumed_step = 0
     WHERE m.id = ANY(ARRAY(SELECT id FROM received WHERE idempotency_key IS NOT NULL))
-), streams AS (
+), kept_stream_entries AS (
     UPDATE durable_stream_entry AS t
     SET step = 0
     WHERE t.ctid = ANY(ARRAY(
@@ -31,26 +31,27 @@ WITH {{own_run}}, steps AS (
         WHERE e.workflow_id = (SELECT owned.id FROM owned) AND e.step > 0
         ORDER BY e.step
     ))
-), keys AS MATERIALIZED (
+), event_keys AS MATERIALIZED (
     SELECT h.workflow_id, h.key FROM durable_event_history AS h
     WHERE h.workflow_id = (SELECT owned.id FROM owned) AND h.step >= 0
     ORDER BY h.step
-), history AS MATERIALIZED (
+), event_values AS MATERIALIZED (
     SELECT found.*
-    FROM (SELECT DISTINCT * FROM keys) AS given
+    FROM (SELECT DISTINCT * FROM event_keys) AS given
     CROSS JOIN LATERAL (
-        SELECT h.ctid AS address, least(min(h.step) OVER (), 0) - 1 AS before,
+        SELECT h.ctid AS address, least(min(h.step) OVER (), 0) - 1 AS new_step,
             row_number() OVER (ORDER BY h.set_at DESC, h.step DESC) = 1 AS is_newest
         FROM durable_event_history AS h
         WHERE h.workflow_id = given.workflow_id AND h.key = given.key
     ) AS found
-), events AS (
+), kept_event_values AS (
     UPDATE durable_event_history AS h
-    SET step = history.before
-    FROM history
-    WHERE h.ctid = history.address AND history.is_newest
-), overwritten AS (
-    DELETE FROM durable_event_history AS h WHERE h.ctid = ANY(ARRAY(SELECT address FROM history WHERE NOT is_newest))
+    SET step = event_values.new_step
+    FROM event_values
+    WHERE h.ctid = event_values.address AND event_values.is_newest
+), deleted_event_values AS (
+    DELETE FROM durable_event_history AS h
+    WHERE h.ctid = ANY(ARRAY(SELECT address FROM event_values WHERE NOT is_newest))
 )
 UPDATE durable_workflow_status AS w
 SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_at = clock_timestamp(),

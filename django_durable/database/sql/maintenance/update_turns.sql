@@ -20,7 +20,7 @@ WITH changed AS MATERIALIZED (
     ) AS oldest
     FROM changed
     GROUP BY changed.key
-), firsts AS MATERIALIZED (
+), first_runs AS MATERIALIZED (
     SELECT keys.key, keys.last_change, first.*, first.position - part.base AS number
     FROM keys
     -- Follow-ups go first, because 2 ** 62 is subtracted from their positions.
@@ -35,20 +35,23 @@ WITH changed AS MATERIALIZED (
         ORDER BY t.position
         LIMIT 1
     ) AS first ON true
-), heads AS MATERIALIZED (
+), next_runs AS MATERIALIZED (
     SELECT head.*
     -- 'current' sorts before 'waiting'.
-    FROM (SELECT DISTINCT ON (firsts.key) * FROM firsts ORDER BY firsts.key, firsts.state, firsts.position) AS head
+    FROM (
+        SELECT DISTINCT ON (first_runs.key) * FROM first_runs
+        ORDER BY first_runs.key, first_runs.state, first_runs.position
+    ) AS head
     WHERE head.state = 'waiting'
 ), locked AS MATERIALIZED (
-    SELECT heads.workflow_id, heads.last_change, run.awaits_turn
-    FROM heads
+    SELECT next_runs.workflow_id, next_runs.last_change, run.awaits_turn
+    FROM next_runs
     LEFT JOIN LATERAL (
         SELECT w.delay_until IS NOT DISTINCT FROM {{awaiting_turn}} AS awaits_turn
         FROM durable_workflow_status AS w, durable_turn AS t
-        WHERE w.id = heads.workflow_id AND t.workflow_id = heads.workflow_id
+        WHERE w.id = next_runs.workflow_id AND t.workflow_id = next_runs.workflow_id
             -- The run may have been cancelled, or resumed at the back, since the snapshot.
-            AND t.state || '' = 'waiting' AND t.position + 0 = heads.position
+            AND t.state || '' = 'waiting' AND t.position + 0 = next_runs.position
         FOR NO KEY UPDATE SKIP LOCKED
     ) AS run ON true
 ), granted AS (
@@ -57,30 +60,30 @@ WITH changed AS MATERIALIZED (
     WHERE t.workflow_id = ANY(ARRAY(SELECT workflow_id FROM locked WHERE awaits_turn IS NOT NULL))
         AND t.state || '' = 'waiting'
     RETURNING t.workflow_id, t.key
-), released AS (
+), made_due AS (
     UPDATE durable_workflow_status AS w
     SET delay_until = statement_timestamp(), updated_at = clock_timestamp()
     WHERE w.id = ANY(ARRAY(SELECT workflow_id FROM locked WHERE awaits_turn))
-), seen AS MATERIALIZED (
+), locked_changes AS MATERIALIZED (
     -- A row that has changed again since the snapshot has a new number, and is left for the next pass.
     SELECT t.change_seq, t.state, t.change_seq IN (SELECT last_change FROM locked WHERE awaits_turn IS NULL) AS is_skipped
     FROM durable_turn AS t
     WHERE t.change_seq = ANY(ARRAY(SELECT changed.change_seq FROM changed))
         AND (t.workflow_id, t.key) NOT IN (SELECT * FROM granted)
     FOR UPDATE SKIP LOCKED
-), deleted AS (
+), deleted_turns AS (
     DELETE FROM durable_turn AS t
-    WHERE t.change_seq = ANY(ARRAY(SELECT change_seq FROM seen WHERE state = 'left' AND NOT is_skipped))
-), checked AS (
+    WHERE t.change_seq = ANY(ARRAY(SELECT change_seq FROM locked_changes WHERE state = 'left' AND NOT is_skipped))
+), updated_changes AS (
     UPDATE durable_turn AS t
     SET change_seq = CASE
-        WHEN t.change_seq IN (SELECT change_seq FROM seen WHERE is_skipped) THEN nextval('durable_line_seq')
+        WHEN t.change_seq IN (SELECT change_seq FROM locked_changes WHERE is_skipped) THEN nextval('durable_line_seq')
     END
-    WHERE t.change_seq = ANY(ARRAY(SELECT change_seq FROM seen WHERE state <> 'left' OR is_skipped))
+    WHERE t.change_seq = ANY(ARRAY(SELECT change_seq FROM locked_changes WHERE state <> 'left' OR is_skipped))
 )
 SELECT
-    (SELECT count(*) FROM granted) + (SELECT count(*) FROM seen WHERE NOT is_skipped),
+    (SELECT count(*) FROM granted) + (SELECT count(*) FROM locked_changes WHERE NOT is_skipped),
     (SELECT json_object_agg(lowest.key, lowest.number)::text
-     FROM (SELECT firsts.key, min(firsts.number) AS number FROM firsts GROUP BY firsts.key) AS lowest
+     FROM (SELECT first_runs.key, min(first_runs.number) AS number FROM first_runs GROUP BY first_runs.key) AS lowest
      WHERE starts_with(lowest.key, 'limit ')),
     {{server_start}}

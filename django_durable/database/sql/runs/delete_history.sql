@@ -9,29 +9,30 @@
 --   returns    the failed children whose recorded failure was deleted and that the parent will find again: either the
 --              call that started the child is kept, or the child's id is not derived from that call. Each has
 --              null as its second column. Then each run that lost successful calls with effects, with their names
-WITH asked AS MATERIALIZED (
-    SELECT * FROM unnest(%(ids)s::text[], %(steps)s::int[]) AS asked (id, step)
+WITH requested AS MATERIALIZED (
+    SELECT * FROM unnest(%(ids)s::text[], %(steps)s::int[]) AS requested (id, step)
 ), given AS MATERIALIZED (
-    SELECT asked.id, asked.step FROM asked WHERE asked.step IS NOT NULL
+    SELECT requested.id, requested.step FROM requested WHERE requested.step IS NOT NULL
     UNION ALL
-    SELECT asked.id, min(f.step)
-    FROM asked
-    CROSS JOIN LATERAL (SELECT * FROM durable_step_output AS f WHERE f.workflow_id = asked.id OFFSET 0) AS f
-    WHERE asked.step IS NULL AND f.step > 0 AND f.error IS NOT NULL AND NOT EXISTS (
+    SELECT requested.id, min(f.step)
+    FROM requested
+    CROSS JOIN LATERAL (SELECT * FROM durable_step_output AS f WHERE f.workflow_id = requested.id OFFSET 0) AS f
+    WHERE requested.step IS NULL AND f.step > 0 AND f.error IS NOT NULL AND NOT EXISTS (
         SELECT FROM durable_step_output AS k
-        WHERE k.workflow_id = asked.id AND k.step > f.step AND k.error IS NULL AND k.name NOT LIKE 'durable.%%.timer'
+        WHERE k.workflow_id = requested.id AND k.step > f.step AND k.error IS NULL
+            AND k.name NOT LIKE 'durable.%%.timer'
         OFFSET 0
     )
-    GROUP BY asked.id
+    GROUP BY requested.id
 ), {{older_branch_numbers}}, failed AS MATERIALIZED (
     SELECT * FROM unnest(%(failed_ids)s::text[], %(failed_steps)s::int[]) AS failed (id, step)
-), reserved AS (
+), reset_steps AS (
     UPDATE durable_step_output AS s
     SET output = %(after_retry)s::text, attempts = 0, key = NULL
     FROM unnest(%(certain_ids)s::text[], %(certain_steps)s::int[]) AS certain (id, step)
     WHERE s.workflow_id = ANY(ARRAY[certain.id]) AND s.step = -certain.step AND s.fingerprints IS NOT NULL
     RETURNING s.workflow_id, s.step
-), steps AS (
+), deleted_steps AS (
     DELETE FROM durable_step_output AS s
     USING given
     WHERE s.workflow_id = ANY(ARRAY[given.id]) AND (
@@ -41,9 +42,9 @@ WITH asked AS MATERIALIZED (
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = abs(s.step))
         OR s.name LIKE 'durable.%%.timer'
             AND EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = s.step - 1)
-    ) AND (s.workflow_id, s.step) NOT IN (TABLE reserved) AND (%(is_rewind)s::bool OR s.step <> -{{set_aside_step}})
+    ) AND (s.workflow_id, s.step) NOT IN (TABLE reset_steps) AND (%(is_rewind)s::bool OR s.step <> -{{set_aside_step}})
     RETURNING s.workflow_id, s.step, s.child, s.name, s.error, given.step AS cut_from
-), messages AS (
+), unread_messages AS (
     UPDATE durable_message AS m
     SET consumed_step = NULL
     FROM given
@@ -54,7 +55,7 @@ WITH asked AS MATERIALIZED (
             )
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = m.consumed_step)
     )
-), streams AS (
+), deleted_stream_entries AS (
     DELETE FROM durable_stream_entry AS t
     USING given
     WHERE t.workflow_id = ANY(ARRAY[given.id]) AND (
@@ -63,7 +64,7 @@ WITH asked AS MATERIALIZED (
         )
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = t.step)
     ) AND (%(is_rewind)s::bool OR t.step <> {{set_aside_step}})
-), history AS (
+), deleted_event_values AS (
     DELETE FROM durable_event_history AS h
     USING given
     WHERE h.workflow_id = ANY(ARRAY[given.id]) AND (
@@ -72,7 +73,7 @@ WITH asked AS MATERIALIZED (
         )
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = h.step)
     )
-), kept AS MATERIALIZED (
+), last_kept AS MATERIALIZED (
     SELECT DISTINCT ON (given.id, h.key) h.workflow_id, h.key, h.value, h.serialization, h.set_at
     FROM durable_event_history AS h
     JOIN given ON h.workflow_id = ANY(ARRAY[given.id])
@@ -81,38 +82,43 @@ WITH asked AS MATERIALIZED (
     ))
         AND NOT EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = h.step)
     ORDER BY given.id, h.key, h.set_at DESC, h.step DESC
-), restored AS (
+), restored_events AS (
     UPDATE durable_event AS e
-    SET value = kept.value, serialization = kept.serialization, updated_at = kept.set_at
-    FROM kept
-    WHERE e.workflow_id = ANY(ARRAY[kept.workflow_id]) AND e.key = kept.key
-), forgotten AS (
+    SET value = last_kept.value, serialization = last_kept.serialization, updated_at = last_kept.set_at
+    FROM last_kept
+    WHERE e.workflow_id = ANY(ARRAY[last_kept.workflow_id]) AND e.key = last_kept.key
+), deleted_events AS (
     DELETE FROM durable_event AS e
     USING given
     WHERE e.workflow_id = ANY(ARRAY[given.id])
-        AND NOT EXISTS (SELECT FROM kept WHERE kept.workflow_id = given.id AND kept.key = e.key)
+        AND NOT EXISTS (SELECT FROM last_kept WHERE last_kept.workflow_id = given.id AND last_kept.key = e.key)
 )
-SELECT steps.child, NULL::text[]
-FROM steps
-JOIN durable_workflow_status AS c ON c.id = ANY(ARRAY[steps.child]) AND coalesce(c.parent_id = steps.workflow_id, false)
-CROSS JOIN LATERAL (VALUES (c.parent_id), (encode(sha256(convert_to(c.parent_id, 'UTF8')), 'hex'))) AS made (head)
-WHERE steps.error IS NOT NULL AND c.status || '' = 'ERROR'
+SELECT deleted_steps.child, NULL::text[]
+FROM deleted_steps
+JOIN durable_workflow_status AS c
+    ON c.id = ANY(ARRAY[deleted_steps.child]) AND coalesce(c.parent_id = deleted_steps.workflow_id, false)
+CROSS JOIN LATERAL (VALUES (c.parent_id), (encode(sha256(convert_to(c.parent_id, 'UTF8')), 'hex')))
+    AS derived_id (prefix)
+WHERE deleted_steps.error IS NOT NULL AND c.status || '' = 'ERROR'
     -- A cancellation may have replaced the result.
-    AND (steps.name = 'durable.result' OR steps.name = 'durable.given_up' AND steps.step <> c.parent_step)
-GROUP BY steps.child
+    AND (deleted_steps.name = 'durable.result'
+        OR deleted_steps.name = 'durable.given_up' AND deleted_steps.step <> c.parent_step)
+GROUP BY deleted_steps.child
 HAVING NOT bool_or(
-    c.parent_step >= steps.cut_from
+    c.parent_step >= deleted_steps.cut_from
     AND NOT EXISTS (
         SELECT FROM older WHERE older.id = c.parent_id AND c.parent_step BETWEEN older.first AND older.last
     )
-    AND starts_with(c.id, made.head)
-    AND substr(c.id, length(made.head) + 1) ~ ('^-' || c.parent_step || '([.][0-9]+)?(-[0-9]+)?$')
+    AND starts_with(c.id, derived_id.prefix)
+    AND substr(c.id, length(derived_id.prefix) + 1) ~ ('^-' || c.parent_step || '([.][0-9]+)?(-[0-9]+)?$')
 )
 UNION ALL
-SELECT steps.workflow_id, array_agg(steps.name ORDER BY steps.step)
-FROM steps
-WHERE steps.step > 0 AND steps.error IS NULL AND steps.cut_from > 1 AND (
-    NOT starts_with(steps.name, 'durable.')
-    OR steps.name IN ('durable.enqueue', 'durable.enqueue_many', 'durable.enqueue_task', 'durable.debounce', 'durable.send')
+SELECT deleted_steps.workflow_id, array_agg(deleted_steps.name ORDER BY deleted_steps.step)
+FROM deleted_steps
+WHERE deleted_steps.step > 0 AND deleted_steps.error IS NULL AND deleted_steps.cut_from > 1 AND (
+    NOT starts_with(deleted_steps.name, 'durable.')
+    OR deleted_steps.name IN (
+        'durable.enqueue', 'durable.enqueue_many', 'durable.enqueue_task', 'durable.debounce', 'durable.send'
+    )
 )
-GROUP BY steps.workflow_id
+GROUP BY deleted_steps.workflow_id

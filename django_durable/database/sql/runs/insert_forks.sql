@@ -20,7 +20,7 @@ WITH given AS MATERIALIZED (
     {{insert_new_runs}}
     ON CONFLICT DO NOTHING
     RETURNING forked_from AS original, id
-), steps AS (
+), copied_steps AS (
     INSERT INTO durable_step_output
     SELECT copy.*
     FROM copied
@@ -30,7 +30,7 @@ WITH given AS MATERIALIZED (
     WHERE (s.step + 0 > 0 OR s.name IN ('durable.asyncio_timer', 'durable.earlier_calls')) AND ({{position_in_history}} < %(step)s OR EXISTS (
         SELECT FROM older WHERE older.id = copied.original AND s.step BETWEEN older.first AND older.last
     ))
-), history AS (
+), copied_event_values AS (
     INSERT INTO durable_event_history (workflow_id, key, step, value, serialization, set_at)
     SELECT copied.id, h.key, h.step, h.value, h.serialization, h.set_at
     FROM copied
@@ -38,7 +38,7 @@ WITH given AS MATERIALIZED (
     WHERE h.step < %(step)s OR EXISTS (
         SELECT FROM older WHERE older.id = copied.original AND h.step BETWEEN older.first AND older.last
     )
-), streams AS (
+), copied_stream_entries AS (
     INSERT INTO durable_stream_entry (workflow_id, key, position, step, value, serialization, closes, written_at)
     SELECT copied.id, t.key, t.position, t.step, t.value, t.serialization, t.closes, t.written_at
     FROM copied
@@ -46,7 +46,7 @@ WITH given AS MATERIALIZED (
     WHERE t.step < %(step)s OR EXISTS (
         SELECT FROM older WHERE older.id = copied.original AND t.step BETWEEN older.first AND older.last
     )
-), events AS (
+), copied_events AS (
     INSERT INTO durable_event (workflow_id, key, value, serialization, updated_at)
     SELECT DISTINCT ON (copied.id, h.key) copied.id, h.key, h.value, h.serialization, h.set_at
     FROM copied
