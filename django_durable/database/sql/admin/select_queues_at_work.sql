@@ -13,6 +13,7 @@ SELECT q.name, q.concurrency, q.paused_at IS NOT NULL, waiting.count, running.co
     coalesce(heads.next_id, first.id, (SELECT w.id FROM ({{woken_runs q.name}}) AS w LIMIT 1)),
     heads.oldest_id, statement_timestamp() - heads.since, coalesce(heads.queued_id, first.id)
 FROM (
+    -- The queues to report on, up to `queues` of them.
     SELECT q.name, q.concurrency, q.paused_at FROM durable_queue AS q WHERE %(names)s::text[] IS NULL
     UNION ALL
     SELECT given.name, q.concurrency, q.paused_at
@@ -52,6 +53,7 @@ LEFT JOIN LATERAL (
     LIMIT 1
 ) AS first ON true
 LEFT JOIN LATERAL (
+    -- Find the next and the oldest run. `of_priority` lists the first queued run of each priority, with one seek each.
     WITH RECURSIVE of_priority AS (
         (
             SELECT w.rank, w.id, w.updated_at AS since, 1 AS place
@@ -72,6 +74,7 @@ LEFT JOIN LATERAL (
         ) AS next
         WHERE of_priority.place < 20
     ), candidate AS (
+        -- Those runs, and the runs that have been due the longest.
         SELECT of_priority.rank, of_priority.id, of_priority.since, true AS is_queued FROM of_priority
         UNION ALL (
             SELECT w.rank, w.id, w.wake_at, false

@@ -8,22 +8,33 @@
 --   planner    no sorts
 --   locks      the rows it writes
 --   returns    the run's id
+--
+-- Parameters:
+--   input, serialization  the new arguments, and their format
+--   headers               headers to add to those of the run
 WITH {{own_run}}, deleted_steps AS (
+    -- Delete the checkpoints. If the batch skips this run, `owned` is empty and the whole statement changes nothing.
     DELETE FROM durable_step_output AS s
     WHERE s.workflow_id = (SELECT owned.id FROM owned)
 ), deleted_undos AS (
+    -- Delete the undos that those steps have registered.
     DELETE FROM durable_undo AS u WHERE u.workflow_id = (SELECT owned.id FROM owned)
 ), received AS MATERIALIZED (
+    -- The messages that the run has received in this round, that is, since it started or last continued as new.
     SELECT m.id, m.idempotency_key
     FROM durable_message AS m
     WHERE m.workflow_id = (SELECT owned.id FROM owned) AND m.consumed_step > 0
 ), deleted_messages AS (
+    -- Delete those that have no idempotency key.
     DELETE FROM durable_message AS m WHERE m.id = ANY(ARRAY(SELECT id FROM received WHERE idempotency_key IS NULL))
 ), kept_messages AS (
+    -- Keep the others, so that their keys still reject duplicates. Step 0 is before the first step, so no retry or
+    -- rewind makes them unread.
     UPDATE durable_message AS m
     SET consumed_step = 0
     WHERE m.id = ANY(ARRAY(SELECT id FROM received WHERE idempotency_key IS NOT NULL))
 ), kept_stream_entries AS (
+    -- Move this round's stream entries to step 0, where no retry or rewind deletes them.
     UPDATE durable_stream_entry AS t
     SET step = 0
     WHERE t.ctid = ANY(ARRAY(
@@ -32,10 +43,13 @@ WITH {{own_run}}, deleted_steps AS (
         ORDER BY e.step
     ))
 ), event_keys AS MATERIALIZED (
+    -- The events that were set in this round. Values from earlier rounds have negative step numbers.
     SELECT h.workflow_id, h.key FROM durable_event_history AS h
     WHERE h.workflow_id = (SELECT owned.id FROM owned) AND h.step >= 0
     ORDER BY h.step
 ), event_values AS MATERIALIZED (
+    -- All stored values of those events. `new_step` is negative and below every step that the event has used, because
+    -- the step is part of the primary key.
     SELECT found.*
     FROM (SELECT DISTINCT * FROM event_keys) AS given
     CROSS JOIN LATERAL (
@@ -45,14 +59,17 @@ WITH {{own_run}}, deleted_steps AS (
         WHERE h.workflow_id = given.workflow_id AND h.key = given.key
     ) AS found
 ), kept_event_values AS (
+    -- Move the newest value of each event to that step, so that a retry or rewind can restore it.
     UPDATE durable_event_history AS h
     SET step = event_values.new_step
     FROM event_values
     WHERE h.ctid = event_values.address AND event_values.is_newest
 ), deleted_event_values AS (
+    -- Delete the older values.
     DELETE FROM durable_event_history AS h
     WHERE h.ctid = ANY(ARRAY(SELECT address FROM event_values WHERE NOT is_newest))
 )
+-- Store the new arguments, and reset the count of attempts.
 UPDATE durable_workflow_status AS w
 SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_at = clock_timestamp(),
     headers = ({{added_headers}}) - 'undo' || jsonb_build_object(

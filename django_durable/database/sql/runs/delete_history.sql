@@ -1,17 +1,26 @@
--- Delete the history of runs from a given step on, and the given failed steps before it.
--- This deletes checkpoints, events and stream entries, and marks received messages as not received. Without a step, the
--- cut starts at the first failure that no success followed. A cut at a step of the body keeps the branches that began
--- before it (see older_branch_numbers). A step that the retry is certain to repeat must get the same idempotency key, so
--- the record of its beginning is only reset (see runs/begun_steps.py). Only a rewind deletes what a task has set aside.
+-- Delete the history of runs from a given step on, and the given failed steps before it, for a retry or a rewind.
+-- This deletes checkpoints, events and stream entries, and marks received messages as not received. The same rule
+-- applies to each table: a row is affected if its step is in `failed`, or if it is at or after the cut and not in
+-- `older`. `older` lists the step numbers of async branches that began before the cut (see older_branch_numbers).
 --   indexes    durable_step_output_pkey, durable_message_step, durable_stream_entry_pkey, durable_event_history_pkey,
 --              durable_event_pkey, durable_workflow_status_pkey
 --   locks      the rows it changes; exact only if the transaction has locked the runs
 --   returns    the failed children whose recorded failure was deleted and that the parent will find again: either the
 --              call that started the child is kept, or the child's id is not derived from that call. Each has
 --              null as its second column. Then each run that lost successful calls with effects, with their names
+--
+-- Parameters:
+--   ids, steps                  each run, and the step at which to cut its history; null if that is unknown
+--   failed_ids, failed_steps    pairs of a run and a step that made it fail
+--   certain_ids, certain_steps  the failed steps that the retry is certain to call again
+--   after_retry                 the output of a record that is reset (see runs/begun_steps.py)
+--   is_rewind                   whether to also delete the records that a task has set aside
 WITH requested AS MATERIALIZED (
+    -- Each run, with the cut that the caller has asked for.
     SELECT * FROM unnest(%(ids)s::text[], %(steps)s::int[]) AS requested (id, step)
 ), given AS MATERIALIZED (
+    -- Each run's cut. If none was requested, it is at the first failure that no success followed. The record of a
+    -- wait's timer doesn't count as a success. A run without such a failure gets no row, and keeps its history.
     SELECT requested.id, requested.step FROM requested WHERE requested.step IS NOT NULL
     UNION ALL
     SELECT requested.id, min(f.step)
@@ -25,14 +34,19 @@ WITH requested AS MATERIALIZED (
     )
     GROUP BY requested.id
 ), {{older_branch_numbers}}, failed AS MATERIALIZED (
+    -- The failed steps, which are deleted even if they come before the cut.
     SELECT * FROM unnest(%(failed_ids)s::text[], %(failed_steps)s::int[]) AS failed (id, step)
 ), reset_steps AS (
+    -- A step that the retry is certain to repeat must get the same idempotency key. So the record of its attempts,
+    -- which has the negated step number, is reset instead of deleted.
     UPDATE durable_step_output AS s
     SET output = %(after_retry)s::text, attempts = 0, key = NULL
     FROM unnest(%(certain_ids)s::text[], %(certain_steps)s::int[]) AS certain (id, step)
     WHERE s.workflow_id = ANY(ARRAY[certain.id]) AND s.step = -certain.step AND s.fingerprints IS NOT NULL
     RETURNING s.workflow_id, s.step
 ), deleted_steps AS (
+    -- Delete the checkpoints and the records of their attempts. A failed wait also loses its timer, which has the next
+    -- step number.
     DELETE FROM durable_step_output AS s
     USING given
     WHERE s.workflow_id = ANY(ARRAY[given.id]) AND (
@@ -45,6 +59,7 @@ WITH requested AS MATERIALIZED (
     ) AND (s.workflow_id, s.step) NOT IN (TABLE reset_steps) AND (%(is_rewind)s::bool OR s.step <> -{{set_aside_step}})
     RETURNING s.workflow_id, s.step, s.child, s.name, s.error, given.step AS cut_from
 ), unread_messages AS (
+    -- Let the run receive the messages of the deleted steps again.
     UPDATE durable_message AS m
     SET consumed_step = NULL
     FROM given
@@ -56,6 +71,7 @@ WITH requested AS MATERIALIZED (
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = m.consumed_step)
     )
 ), deleted_stream_entries AS (
+    -- Delete what those steps wrote to streams.
     DELETE FROM durable_stream_entry AS t
     USING given
     WHERE t.workflow_id = ANY(ARRAY[given.id]) AND (
@@ -65,6 +81,7 @@ WITH requested AS MATERIALIZED (
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = t.step)
     ) AND (%(is_rewind)s::bool OR t.step <> {{set_aside_step}})
 ), deleted_event_values AS (
+    -- Delete the values that those steps gave to events.
     DELETE FROM durable_event_history AS h
     USING given
     WHERE h.workflow_id = ANY(ARRAY[given.id]) AND (
@@ -74,6 +91,7 @@ WITH requested AS MATERIALIZED (
         OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = h.step)
     )
 ), last_kept AS MATERIALIZED (
+    -- The newest remaining value of each event. This CTE still sees the rows deleted above, so it has to exclude them.
     SELECT DISTINCT ON (given.id, h.key) h.workflow_id, h.key, h.value, h.serialization, h.set_at
     FROM durable_event_history AS h
     JOIN given ON h.workflow_id = ANY(ARRAY[given.id])
@@ -83,16 +101,19 @@ WITH requested AS MATERIALIZED (
         AND NOT EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = h.step)
     ORDER BY given.id, h.key, h.set_at DESC, h.step DESC
 ), restored_events AS (
+    -- Set each event back to that value.
     UPDATE durable_event AS e
     SET value = last_kept.value, serialization = last_kept.serialization, updated_at = last_kept.set_at
     FROM last_kept
     WHERE e.workflow_id = ANY(ARRAY[last_kept.workflow_id]) AND e.key = last_kept.key
 ), deleted_events AS (
+    -- Delete the events that have no value left.
     DELETE FROM durable_event AS e
     USING given
     WHERE e.workflow_id = ANY(ARRAY[given.id])
         AND NOT EXISTS (SELECT FROM last_kept WHERE last_kept.workflow_id = given.id AND last_kept.key = e.key)
 )
+-- First, the failed children that the caller must retry along with their parents.
 SELECT deleted_steps.child, NULL::text[]
 FROM deleted_steps
 JOIN durable_workflow_status AS c
@@ -104,6 +125,8 @@ WHERE deleted_steps.error IS NOT NULL AND c.status || '' = 'ERROR'
     AND (deleted_steps.name = 'durable.result'
         OR deleted_steps.name = 'durable.given_up' AND deleted_steps.step <> c.parent_step)
 GROUP BY deleted_steps.child
+-- Leave out a child if the call that started it was deleted and its id was derived from that call. Such an id is the
+-- parent's id or its hash, followed by the step number and optional suffixes (see runs/ids.py).
 HAVING NOT bool_or(
     c.parent_step >= deleted_steps.cut_from
     AND NOT EXISTS (
@@ -113,6 +136,7 @@ HAVING NOT bool_or(
     AND substr(c.id, length(derived_id.prefix) + 1) ~ ('^-' || c.parent_step || '([.][0-9]+)?(-[0-9]+)?$')
 )
 UNION ALL
+-- Second, the successful calls whose effects may now be repeated, so that the caller can warn about them.
 SELECT deleted_steps.workflow_id, array_agg(deleted_steps.name ORDER BY deleted_steps.step)
 FROM deleted_steps
 WHERE deleted_steps.step > 0 AND deleted_steps.error IS NULL AND deleted_steps.cut_from > 1 AND (

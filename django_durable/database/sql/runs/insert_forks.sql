@@ -4,9 +4,17 @@
 --              durable_stream_entry_pkey
 --   locks      the rows it inserts
 --   returns    the id of each copy
+--
+-- Parameters:
+--   ids, copies  the id of each original run, and the id for its copy
+--   step         the first step that is not copied; a number above every step copies the whole history
+--   app_version  the app version of the copies, or null to keep each original's
 WITH given AS MATERIALIZED (
+    -- The input of older_branch_numbers. That fragment defines `older`, the step numbers of the branches to copy.
     SELECT unnest(%(ids)s::text[]) AS id, %(step)s::int AS step
 ), {{older_branch_numbers}}, copied AS (
+    -- Insert the new runs. The inner `given` is the input of insert_new_runs, and hides the outer one. A copy has no
+    -- parent, deadline or deduplication id, and doesn't inherit the original's undos or follow-up runs.
     WITH given AS (
         SELECT
             pair.copy AS id, w.id AS forked_from, coalesce(%(app_version)s, w.app_version) AS app_version, w.name, w.queue,
@@ -21,16 +29,19 @@ WITH given AS MATERIALIZED (
     ON CONFLICT DO NOTHING
     RETURNING forked_from AS original, id
 ), copied_steps AS (
+    -- Copy the checkpoints. Of the records with negative numbers, copy only asyncio timers and the calls that a task
+    -- has set aside. The records of a step's attempts stay behind.
     INSERT INTO durable_step_output
     SELECT copy.*
     FROM copied
     JOIN durable_step_output AS s ON s.workflow_id = ANY(ARRAY[copied.original])
-    -- every column as it is, except for the run's id
+    -- Keep every column as it is, except for the run's id.
     CROSS JOIN LATERAL jsonb_populate_record(s, jsonb_build_object('workflow_id', copied.id)) AS copy
     WHERE (s.step + 0 > 0 OR s.name IN ('durable.asyncio_timer', 'durable.earlier_calls')) AND ({{position_in_history}} < %(step)s OR EXISTS (
         SELECT FROM older WHERE older.id = copied.original AND s.step BETWEEN older.first AND older.last
     ))
 ), copied_event_values AS (
+    -- Copy the values that those steps gave to events.
     INSERT INTO durable_event_history (workflow_id, key, step, value, serialization, set_at)
     SELECT copied.id, h.key, h.step, h.value, h.serialization, h.set_at
     FROM copied
@@ -39,6 +50,7 @@ WITH given AS MATERIALIZED (
         SELECT FROM older WHERE older.id = copied.original AND h.step BETWEEN older.first AND older.last
     )
 ), copied_stream_entries AS (
+    -- Copy what those steps wrote to streams.
     INSERT INTO durable_stream_entry (workflow_id, key, position, step, value, serialization, closes, written_at)
     SELECT copied.id, t.key, t.position, t.step, t.value, t.serialization, t.closes, t.written_at
     FROM copied
@@ -47,6 +59,7 @@ WITH given AS MATERIALIZED (
         SELECT FROM older WHERE older.id = copied.original AND t.step BETWEEN older.first AND older.last
     )
 ), copied_events AS (
+    -- Set each event to the newest of its copied values.
     INSERT INTO durable_event (workflow_id, key, value, serialization, updated_at)
     SELECT DISTINCT ON (copied.id, h.key) copied.id, h.key, h.value, h.serialization, h.set_at
     FROM copied
