@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import ast
+import os
 import re
+import subprocess
+import sys
 from collections.abc import Iterator
 from itertools import takewhile
 from pathlib import Path
@@ -12,6 +15,7 @@ import pytest
 
 from django_durable.database import sql
 from django_durable.database.sql import GENERATED_FRAGMENTS, NO_STATEMENTS
+from tests.database import show_sql
 from tests.meta.tree import PACKAGE, ROOT, Module, modules
 
 RUNS_SQL = ("database/", "models/")  # who may open a cursor
@@ -131,3 +135,44 @@ def test_an_unknown_planner_setting_is_rejected(tmp_path, monkeypatch):
     monkeypatch.setitem(sql.statements(), "misspelled", path)
     with pytest.raises(ValueError, match=r"misspelled\.sql: 'no sort' .* no sorts"):
         sql.load_planner("misspelled")
+
+
+def split_tokens(text: str) -> list[str]:
+    """Split SQL into string literals, words and symbols, without its comments."""
+    tokens = re.findall(r"--[^\n]*|'[^']*'|\w+|\S", text)
+    return [token for token in tokens if not token.startswith("--")]
+
+
+def test_show_sql_prints_the_same_sql_as_the_package_sends(capsys):
+    for name in sql.statements():
+        show_sql.main([name])
+        assert split_tokens(capsys.readouterr().out) == split_tokens(sql.load(name)), name
+
+
+def test_show_sql_keeps_the_comments_of_a_statement_and_of_nested_fragments(capsys):
+    folder = Path(sql.__path__[0])
+    show_sql.main([str(folder / "claims/update_claimed_woken.sql")])
+    output = capsys.readouterr().out
+    for name in ("claims/update_claimed_woken", "fragments/claim_settings", "fragments/idle_timeout"):
+        for comment in re.findall(r"--.*", (folder / f"{name}.sql").read_text()):
+            assert comment in output
+
+
+def test_show_sql_does_not_expand_a_fragment_that_a_comment_mentions():
+    assert show_sql.expand("  -- See {{skipped}}.") == "  -- See {{skipped}}."
+
+
+@pytest.mark.parametrize(
+    ("name", "hint"), [("lock_limit", "Did you mean lock_limits"), ("xyz", "See the files in")]
+)
+def test_show_sql_rejects_an_unknown_name_with_a_hint(name, hint, capsys):
+    with pytest.raises(SystemExit, match="2"):
+        show_sql.main([name])
+    assert f"There is no statement named {name!r}. {hint}" in capsys.readouterr().err
+
+
+def test_show_sql_needs_no_django_settings():
+    command = [sys.executable, "-m", "tests.database.show_sql", "lock_limits"]
+    environment = os.environ | {"DJANGO_SETTINGS_MODULE": "does_not_exist"}
+    output = subprocess.check_output(command, cwd=ROOT, env=environment, text=True)
+    assert "-- begin {{advisory_lock_of_key given.key}}" in output
