@@ -1,5 +1,5 @@
 -- Insert the rows of `given` in their order, as queued runs, or as delayed runs if they are `due` later.
--- Every run begins here: enqueues, schedules, forks and the SQL function durable_enqueue.
+-- Enqueues, schedules and forks use this. The functions durable_enqueue and durable_insert_follow_ups have copies.
 INSERT INTO durable_workflow_status (
     status, seq, line, group_line, enqueued_xid, delay_until, attempt, claims, awaited, created_at, updated_at,
     id, name, queue, priority, partition_key, limit_key, deduplication_id, app_version, max_attempts, expires_at,
