@@ -315,7 +315,8 @@ def _check_values(given: Settings) -> Iterator[CheckMessage]:
     if given.tail != "snapshot":
         yield Warning(
             f"DURABLE['TAIL'] = {given.tail!r} no longer has any effect.",
-            hint="Remove the setting. For restored or replicated tables, see docs/internals/workers.md.",
+            hint="Remove the setting. For restored or replicated tables, see "
+            "docs/production/troubleshooting.md#restoring-a-database.",
             id="durable.W006",
         )
     if given.lease < 5:

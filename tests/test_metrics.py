@@ -103,7 +103,8 @@ def test_process_metrics_count_runs_by_outcome_and_failed_step_attempts(registry
 def test_the_monitoring_docs_list_every_instrumentation_event():
     sources = [path.read_text() for path in (ROOT / "django_durable").rglob("*.py")]
     sent = {name for text in sources for name in re.findall(r'(?:instrument|Span)\("([\w.]+)"', text)}
-    events = (ROOT / "docs/internals/workers.md").read_text().partition("## Events for other tools")[2]
+    page = (ROOT / "docs/reference/api/monitoring.md").read_text()
+    events = page.partition("## Events for other tools")[2].partition("\n## ")[0]
     assert set(re.findall(r"^\| `([\w.]+)` \|", events, re.MULTILINE)) == sent
 
 

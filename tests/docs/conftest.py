@@ -1,15 +1,25 @@
-"""The fixture that loads a page of the docs as a project."""
+"""The fixtures that load a page of the docs, or code in the same form, as a project."""
 
 from __future__ import annotations
 
 import pytest
 
-from tests.docs.page import Page
+from tests.docs.page import Page, python_blocks
 
 
 @pytest.fixture
-def load_page(db, settings, monkeypatch, _no_warnings_about_replays):
-    """Return a function that loads a page, in a project that has the package's backend for tasks."""
+def _project_settings(db, settings, _no_warnings_about_replays):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     settings.MAILERS = {"default": {"BACKEND": "django.core.mail.backends.locmem.EmailBackend"}}  # Django 6.1
-    return lambda name, **modules: Page(name, monkeypatch, **modules)
+
+
+@pytest.fixture
+def load_page(_project_settings, monkeypatch):
+    """Return a function that loads a page, in a project that has the package's backend for tasks."""
+    return lambda name, **modules: Page(name, python_blocks(name), monkeypatch, **modules)
+
+
+@pytest.fixture
+def load_code(_project_settings, monkeypatch):
+    """Return a function that loads blocks of code like those of a page. Each has to name its file."""
+    return lambda *blocks, **modules: Page("<code>", blocks, monkeypatch, **modules)

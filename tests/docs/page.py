@@ -46,12 +46,12 @@ class Page:
     `modules` are the modules of the app `shop` that the page imports but does not show, such as `payments`.
     """
 
-    def __init__(self, name, monkeypatch, **modules):
+    def __init__(self, name, blocks, monkeypatch, **modules):
         self._name, self._monkeypatch, self._modules = name, monkeypatch, {}
         for module_name, module in modules.items():
             self._install(f"shop.{module_name}", module)
         self._shell = self._module("docs.snippets")
-        for block in python_blocks(name):
+        for block in blocks:
             if file := FILE_NAME.match(block):
                 module = self._module(file[1].replace("/", "."))
                 self._execute(block, module)

@@ -45,7 +45,12 @@ def test_the_docs_list_each_status_and_each_transition():
     text = (DOCS / "concepts.md").read_text()
     told = re.findall(r"^\| (\w+) \| `Status\.(\w+)` \| `(\w+)` \|", text, re.MULTILINE)
     assert told == [(LABELS[status], LABELS[status].upper(), status.value) for status in Status]
-    text = (DOCS / "internals/api.md").read_text().partition("## Transitions")[2].partition("\n## ")[0]
+    text = (
+        (DOCS / "reference/api/monitoring.md")
+        .read_text()
+        .partition("## Transitions")[2]
+        .partition("\n## ")[0]
+    )
     changes = re.findall(r"^\| `(\w+)` \| ([\w, ]+) \| (\w+) \|$", text, re.MULTILINE)
     assert changes == [
         (change, ", ".join(LABELS[status] for status in Status if status in sources), LABELS[target])
@@ -81,7 +86,7 @@ def test_the_pages_that_messages_and_comments_name_exist():
 
 
 def test_the_settings_page_lists_each_key_with_its_default():
-    text = (DOCS / "reference/settings.md").read_text() + (DOCS / "internals/operations.md").read_text()
+    text = (DOCS / "reference/settings.md").read_text()
     rows = re.findall(r"^\| `([A-Z_]+)` \| `(.+?)` \|", text, re.MULTILINE)
     told = {key: default if key == "SERIALIZER" else ast.literal_eval(default) for key, default in rows}
     defaults = {key: getattr(conf.Settings(), name) for key, name in conf.KEYS.items()}
@@ -90,9 +95,10 @@ def test_the_settings_page_lists_each_key_with_its_default():
     assert told == defaults
 
 
-def test_the_workers_page_lists_each_command_option():
+def test_the_commands_page_lists_each_option_of_a_worker():
     parser = ArgumentParser(add_help=False)
     add_arguments(parser)
     known = {option for action in parser._actions for option in action.option_strings}
-    shown = re.findall(r"`(--[a-z-]+)`", (DOCS / "production/workers.md").read_text())
+    text = (DOCS / "reference/commands.md").read_text().partition("## Worker options")[2]
+    shown = re.findall(r"`(--[a-z-]+)`", text.partition("\n## ")[0])
     assert set(shown) == known - {"--child"}

@@ -37,7 +37,7 @@ from tests.releases import public_names
 from tests.support.modules import make_module
 from tests.testapp.models import Customer, Order
 
-PAGES = [*sorted((DOCS / "reference/api").glob("*.md")), DOCS / "internals/api.md"]
+PAGES = sorted((DOCS / "reference/api").glob("*.md"))
 DIRECTIVE = re.compile(r"^( *)\.\. (\w+):: (?:[\w.]+::)?([\w.]+)", re.MULTILINE)
 
 
