@@ -10,7 +10,7 @@ from pathlib import Path
 # -S and this path hide the example project of an editable install: its app is called shop, too.
 PROGRAMS = {"python": [sys.executable, "-S"], "django-admin": [sys.executable, "-S", "-m", "django"]}
 PYTHONPATH = os.pathsep.join(folder for folder in sys.path if Path(folder).name != "example_project")
-HEADER = re.compile(r"(?:#|<!--) (?P<path>[\w/]+\.(?:py|html|toml))(?P<append> \(add at the end\))?")
+HEADER = re.compile(r"(?:#|<!--) (?P<path>[\w/]+\.(?:py|html))(?P<append> \(add at the end\))?")
 
 
 def write_file(folder: Path, code: str) -> None:

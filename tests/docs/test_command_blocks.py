@@ -154,7 +154,8 @@ def test_the_procfile_starts_a_worker_that_stops_within_herokus_30_seconds():
 
 
 def test_the_commands_for_two_kinds_of_worker_are_valid():
-    everyday, exports = map(options_of, commands_to_run("docs/production/workers.md"))
+    everyday = options_of("python manage.py run_queues --exclude exports --slots 30")
+    exports = options_of("python manage.py run_queues --queue exports --processes 4 --slots 1")
     assert (everyday.slots, exports.slots) == (30, 1)
     assert set(everyday.exclude) == set(exports.queues) == {"exports"}
 

@@ -29,6 +29,7 @@ TESTED = {
     },
     "html": {"docs/quickstart.md"},
     "ini": {"docs/production/deploying.md", "docs/tasks/defining.md"},
+    "promql": {"docs/production/workers.md"},
     "py": {
         "README.md",
         "docs/developing/testing.md",
@@ -49,7 +50,6 @@ TESTED = {
         "docs/integrating/databases.md",
         "docs/production/deploying.md",
         "docs/production/troubleshooting.md",
-        "docs/production/workers.md",
         "docs/quickstart.md",
         "docs/reference/messages.md",
         "docs/tasks/defining.md",
@@ -62,7 +62,7 @@ TESTED = {
         "docs/production/deploying.md",
         "docs/quickstart.md",
     },
-    "yaml": {"docs/production/deploying.md", "docs/production/monitoring.md", "docs/production/workers.md"},
+    "yaml": {"docs/production/deploying.md", "docs/production/monitoring.md"},
 }
 PROMQL = {"and", "by", "increase", "on", "or", "sum"}
 

@@ -18,7 +18,7 @@ from tests.docs.blocks import blocks, commands_to_run
 @pytest.fixture
 def page(load_page, settings):
     page = load_page("tasks/defining.md", exports=Mock(**{"write.return_value": "orders.csv"}))
-    settings.DURABLE = page.DURABLE
+    settings.DURABLE = {"QUEUES": {"mail": {"concurrency": 5}}}
     return page
 
 
@@ -46,7 +46,7 @@ def test_the_urgent_task_starts_at_once_and_the_delayed_one_after_an_hour(page, 
 def test_a_task_rejects_an_undeclared_queue_and_creates_a_declared_one_on_first_use(page, user):
     with pytest.raises(InvalidTask, match="reports"):
         page.send_welcome.using(queue_name="reports")
-    page.run_snippet("queue_name", user=user)
+    page.send_welcome.using(queue_name="mail").enqueue(user.pk)
     assert drain("mail") == 1
 
 

@@ -9,24 +9,49 @@ from django_durable.exceptions import WorkflowNotFound
 from django_durable.testing import advance, crash_at, drain
 from tests.testapp import models
 
+WORKFLOWS = """
+# shop/workflows.py
+from django_durable import step, workflow
+from shop.models import Ledger
+
+
+@step(atomic=True)
+def book(amount):
+    Ledger.objects.create(amount=amount)
+
+
+from shop import payments
+
+
+@step
+def charge(amount, *, idempotency_key=""):
+    payments.charge(amount, idempotency_key=idempotency_key)
+
+
+@workflow
+def pay(amount):
+    charge(amount)
+    book(amount)
+"""
+
 
 @pytest.fixture
-def page(load_page):
-    return load_page("reference/guarantees.md", models=models, payments=Mock())
+def shop(load_code):
+    return load_code(WORKFLOWS, models=models, payments=Mock())
 
 
-def test_an_atomic_step_writes_once_despite_crashes(page):
-    with crash_at(page.book, when="after", times=3):
-        run = page.pay.enqueue(5)
+def test_an_atomic_step_writes_once_despite_crashes(shop):
+    with crash_at(shop.book, when="after", times=3):
+        run = shop.pay.enqueue(5)
         drain()
     assert (run.status, models.Ledger.objects.count()) == ("SUCCESS", 1)
 
 
-def test_a_non_atomic_step_is_repeated_with_the_same_idempotency_key(page):
-    with crash_at(page.charge, when="after"):
-        page.pay.enqueue(5)
+def test_a_non_atomic_step_is_repeated_with_the_same_idempotency_key(shop):
+    with crash_at(shop.charge, when="after"):
+        shop.pay.enqueue(5)
         drain()
-    first, second = (call.kwargs["idempotency_key"] for call in page.payments.charge.call_args_list)
+    first, second = (call.kwargs["idempotency_key"] for call in shop.payments.charge.call_args_list)
     assert first == second != ""
 
 

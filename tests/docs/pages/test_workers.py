@@ -7,7 +7,6 @@ import re
 from datetime import timedelta
 
 import pytest
-import yaml
 from django.core.management import call_command
 
 from django_durable import control, metrics
@@ -29,9 +28,8 @@ def _two_running_and_three_queued(db):
 
 def demand():
     """Evaluate the page's query. For a single queue, its arithmetic is also valid Python."""
-    (block,) = blocks("yaml", "docs/production/workers.md")
-    (trigger,) = yaml.safe_load(block)["spec"]["triggers"]
-    before, queue, after = re.split(r'\{queue="(\w+)"\}', trigger["metadata"]["query"])
+    (query,) = blocks("promql", "docs/production/workers.md")
+    before, queue, after = re.split(r'\{queue="(\w+)"\}', query)
     samples = [sample for family in metrics.Fleet().collect() for sample in family.samples]
     values = {sample.name: sample.value for sample in samples if sample.labels == {"queue": queue}}
     return eval(before + after, {"max": float, **values})

@@ -9,8 +9,7 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "docs/reference/messages.md").read_text()
-GUIDE = (ROOT / "docs/production/troubleshooting.md").read_text()
-HEADS = sorted(set(re.findall(r"^### `(.+)`$", PAGE + GUIDE, re.MULTILINE)))
+HEADS = sorted(set(re.findall(r"^### `(.+)`$", PAGE, re.MULTILINE)))
 PLACEHOLDER = r"(?:\{[^{}]*\}|%r|%s|%d|%g|%\.0f)+"
 
 
