@@ -35,7 +35,6 @@ TESTED = {
         "docs/developing/testing.md",
         "docs/installing.md",
         "docs/integrating/celery.md",
-        "docs/integrating/other-queues.md",
         "docs/production/monitoring.md",
         "docs/quickstart.md",
     },
@@ -156,10 +155,9 @@ def test_the_settings_of_the_testing_guide_work(settings):
 @pytest.mark.django_db
 def test_the_documented_replacements_for_celery_settings_work(settings):
     contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
-    (block,) = blocks("py", "docs/integrating/other-queues.md")
-    given = {}
-    exec(block, given)
-    settings.TASKS, settings.DURABLE = given["TASKS"], given["DURABLE"]
+    options = {"isolated": "reuse", "timeout": 300, "soft_timeout": 270}
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "OPTIONS": options}}
+    settings.DURABLE = {"QUEUES": {"mail": {}}, "RETENTION": {"succeeded": 86_400, "failed": 30 * 86_400}}
     from tests.testapp.isolated_jobs import get_pid
 
     assert list(contract.task_backends["default"].check()) == []

@@ -106,3 +106,11 @@ def test_cancelling_tolerates_a_task_that_has_ended_or_was_deleted(page):
     for result_id in (result.id, result.id, "deleted"):
         page.run_snippet(".cancel()", result_id=result_id)
     assert drain() == 0
+
+
+def test_the_options_of_the_backend_apply_to_every_task(page, settings):
+    settings.TASKS = page.TASKS
+    page.exports.write.side_effect = OSError
+    page.export_orders.enqueue(7)
+    advance(60)
+    assert page.exports.write.call_count == 3

@@ -24,7 +24,7 @@ def page(load_page):
 def read_table(column):
     """Return the names in a column by where they are used: "decorator", "using" or "object"."""
     names, heading = defaultdict(set), ""
-    for row in re.findall(r"^\| (.+)", (DOCS / "task-or-workflow.md").read_text(), re.MULTILINE):
+    for row in re.findall(r"^\| (.+)", (DOCS / "reference/api/options.md").read_text(), re.MULTILINE):
         cells = row.split("|")
         if row.startswith("**"):
             heading = cells[0]
@@ -67,8 +67,9 @@ def test_a_duplicate_task_returns_the_existing_result_but_a_duplicate_workflow_r
 
 
 def test_a_task_is_cancelled_through_its_handle(page):
-    page.run_snippet("retrieve")
-    assert retrieve(page.result.id).status == Status.CANCELLED
+    result = page.index_product.enqueue(7)
+    retrieve(result.id).cancel()
+    assert retrieve(result.id).status == Status.CANCELLED
 
 
 def test_a_task_does_not_repeat_its_steps_after_a_sleep(page):

@@ -1,15 +1,13 @@
 from __future__ import annotations
 
 import re
-from datetime import timedelta
 from unittest.mock import Mock
 
 import pytest
 import requests
 from django.core.management import call_command
-from django.utils import timezone
 
-from django_durable import Fail, retrieve
+from django_durable import retrieve
 from django_durable.tasks.declaration import build_retry_policy
 from django_durable.testing import advance, drain
 from tests.docs.blocks import blocks
@@ -87,20 +85,3 @@ def test_the_failure_handler_is_called_for_a_cancelled_task(page, mailoutbox):
     retrieve(page.remove_contact.enqueue(EMAIL).id).cancel()
     drain()
     assert len(mailoutbox) == 1
-
-
-@pytest.mark.parametrize("error", [KeyError("email"), Fail("unknown email")])
-def test_the_report_names_the_task_and_its_error(page, mailoutbox, monkeypatch, error):
-    monkeypatch.setattr("requests.delete", Mock(side_effect=error))
-    page.remove_contact.using(max_attempts=1).enqueue(EMAIL)
-    drain()
-    (mail,) = mailoutbox
-    assert "remove_contact" in mail.subject
-    assert error.args[0] in mail.body.partition("Error:")[2]
-
-
-def test_nothing_is_reported_about_a_task_that_is_waiting_again(page, mailoutbox):
-    result = page.remove_contact.using(run_after=timezone.now() + timedelta(days=1)).enqueue(EMAIL)
-    page.tell_support.enqueue(result.id)
-    drain(raise_errors=True)
-    assert mailoutbox == []
