@@ -7,7 +7,7 @@ from django.urls import reverse
 from django.utils.html import strip_tags
 
 from django_durable.testing import drain, fail_step
-from tests.workflows.test_follow_ups import shop  # noqa: F401
+from tests.support.follow_ups import shop  # noqa: F401
 
 pytestmark = pytest.mark.django_db
 

@@ -9,8 +9,8 @@ import pytest
 from django_durable import Snooze, Status, get_event, in_batches, recv, step, workflow
 from django_durable.admin import enqueue_selection
 from django_durable.testing import drain, shift
-from tests.admin.test_run_page import page, rows, shown, times
-from tests.management.test_durable_runs import command
+from tests.support.commands import command
+from tests.support.run_page import page, rows, shown, times
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 

@@ -42,6 +42,7 @@ from django_durable.models import Executor, Limit, Message, Queue, WorkflowStatu
 from django_durable.testing import drain, shift
 from tests.admin.runs import altered, back_off, call_step, claim, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
+from tests.support.run_page import page, rows, shown, times
 from tests.support.worker_jobs import recover_all
 from tests.testapp.workflows import echo
 
@@ -49,29 +50,8 @@ pytestmark = pytest.mark.django_db
 BEGIN = datetime(2026, 1, 1, tzinfo=UTC)
 
 
-def page(run, **query):
-    return reverse("admin:durable_workflowstatus_change", args=[run.id], query=query or None)
-
-
-def shown(client, run, **query):
-    response = client.get(page(run, **query))
-    assert response.status_code == 200
-    return response.context["durable"]
-
-
 def command(run, name):
     return reverse("admin:durable_workflowstatus_do", args=[run.pk, name])
-
-
-def rows(client, run, **query):
-    return shown(client, run, **query)["steps"].rows
-
-
-def times(client, run):
-    """Return the run's times in whole minutes. The test itself takes less than one."""
-    pattern = re.compile(r"(?:(\d+) d)? ?(?:(\d+) h)? ?(?:(\d+) min)?")
-    found = {label: pattern.match(text).groups(0) for label, text in shown(client, run)["times"]}
-    return {label: int(d) * 1440 + int(h) * 60 + int(m) for label, (d, h, m) in found.items() if d or h or m}
 
 
 @dataclass

@@ -20,8 +20,9 @@ from django.db import connection
 
 from django_durable.models import Queue
 from tests.benchmarks.bodies import agent
-from tests.benchmarks.crew import ROOT, rss_mb, threads, until, workers
+from tests.benchmarks.crew import ROOT, rss_mb, threads, workers
 from tests.benchmarks.report import Report
+from tests.support.waiting import until
 
 RUNS = 1_000
 LONGEST = 200.0

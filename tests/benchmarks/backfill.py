@@ -15,8 +15,9 @@ from django_durable import Status
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs.checkpoints import BatchPosition
 from tests.benchmarks import bodies
-from tests.benchmarks.crew import rest, rss_mb, start_worker, until, workers
+from tests.benchmarks.crew import rest, rss_mb, start_worker, workers
 from tests.benchmarks.report import Report
+from tests.support.waiting import until
 from tests.testapp.models import Ledger
 
 SIZE = 1000  # the default of in_batches()

@@ -12,8 +12,9 @@ from django.db import connection
 
 from django_durable.models import Queue
 from tests.benchmarks.bodies import FAN_OUTS
-from tests.benchmarks.crew import until, workers
+from tests.benchmarks.crew import workers
 from tests.benchmarks.report import Report
+from tests.support.waiting import until
 
 SIZES = (100, 500, 1_000)
 SLOTS = 20

@@ -12,6 +12,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from tests.support.waiting import until
+
 ROOT = Path(__file__).resolve().parents[2]
 
 
@@ -41,13 +43,10 @@ def workers(
             worker.wait(60)
 
 
-def until(fact: Callable[[], bool], seconds: float, glance: float = 0.02) -> float:
-    """Wait for a fact; returns how long that took."""
+def time_until(condition: Callable[[], bool], seconds: float, interval: float = 0.02) -> float:
+    """Wait for a condition, and return how long that took."""
     started = time.monotonic()
-    while not fact():
-        if time.monotonic() - started > seconds:
-            raise TimeoutError(f"not within {seconds:g} s")
-        rest(glance)
+    until(condition, seconds, interval)
     return time.monotonic() - started
 
 

@@ -18,7 +18,7 @@ from pydantic_ai.durable_exec.dbos import DBOSDurability
 from pydantic_ai.models.function import FunctionModel
 from sqlalchemy import create_engine, text
 
-from tests.benchmarks.crew import until
+from tests.benchmarks.crew import time_until
 from tests.benchmarks.scripted_agents import look_up, respond
 
 GLANCE = 0.1
@@ -54,7 +54,7 @@ def enqueue_and_wait(count: int) -> float:
             )
         connection.commit()
         ended = text("SELECT count(*) FROM dbos.workflow_status WHERE status = 'SUCCESS'")
-        return until(lambda: connection.scalar(ended) == count, LONGEST, GLANCE)
+        return time_until(lambda: connection.scalar(ended) == count, LONGEST, GLANCE)
 
 
 async def started(count: int) -> float:

@@ -18,8 +18,9 @@ from django.db import connection
 from django_durable import Status
 from django_durable.models import Executor, Queue, WorkflowStatus
 from tests.benchmarks.bodies import timed_job
-from tests.benchmarks.crew import rest, until, workers
+from tests.benchmarks.crew import rest, workers
 from tests.benchmarks.report import Report
+from tests.support.waiting import until
 
 SIZES = (2, 32)
 RATE = 10  # jobs a second

@@ -10,8 +10,9 @@ from django.db.models import Max, Min
 from django.test import override_settings
 
 from django_durable.models import WorkflowStatus
-from tests.benchmarks.crew import until, workers
+from tests.benchmarks.crew import workers
 from tests.benchmarks.report import Report
+from tests.support.waiting import until
 
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 COUNT = 300

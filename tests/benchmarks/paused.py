@@ -10,8 +10,9 @@ from django.db.models import Max, Min
 from django_durable import control
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from tests.benchmarks.bodies import steps, tick
-from tests.benchmarks.crew import until, workers
+from tests.benchmarks.crew import workers
 from tests.benchmarks.report import Report
+from tests.support.waiting import until
 
 PAUSED = 100_000
 JOBS = 20_000

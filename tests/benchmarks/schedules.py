@@ -18,9 +18,10 @@ from django_durable import schedules
 from django_durable.models import Queue
 from django_durable.models.schedule import Schedule
 from tests.benchmarks.bodies import tick
-from tests.benchmarks.crew import rest, until, workers
+from tests.benchmarks.crew import rest, workers
 from tests.benchmarks.report import Report
 from tests.benchmarks.server import DBNAME
+from tests.support.waiting import until
 
 DUE = 1_000
 NOT_DUE = 10_000

@@ -17,9 +17,10 @@ from django_durable import control
 from django_durable.core.states import Status
 from django_durable.models import Executor, WorkflowStatus
 from tests.benchmarks.bodies import STEPS, steps
-from tests.benchmarks.crew import until, workers
+from tests.benchmarks.crew import workers
 from tests.benchmarks.report import Report
 from tests.benchmarks.workflows import GLANCE, RUNS, SLOTS
+from tests.support.waiting import until
 
 # the database of each worker; each database has one queue, which is named like it
 LAYOUTS = {"one": ["default"], "shared": ["default", "default"], "two": ["default", "second"]}

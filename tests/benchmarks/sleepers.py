@@ -22,11 +22,12 @@ from django_durable.metrics import Fleet
 from django_durable.models import Limit, Queue, WorkflowStatus
 from tests.benchmarks.bodies import long_lived, long_lived_async, parent, sleeper
 from tests.benchmarks.claim import timed
-from tests.benchmarks.crew import rest, rss_mb, until, workers
+from tests.benchmarks.crew import rest, rss_mb, time_until, workers
 from tests.benchmarks.data_sets import load_sleepers
 from tests.benchmarks.pinned import end
 from tests.benchmarks.report import Report
 from tests.factories import ExecutorFactory
+from tests.support.waiting import until
 
 SLEEPERS = 100_000
 ON_TIME = 200
@@ -63,7 +64,7 @@ def _asleep(report: Report, count: int) -> None:
     with workers(1, f"--slots={SLOTS}") as (worker,):
         for start in range(0, count, 10_000):
             sleeper.enqueue_many([((3600,), {})] * min(10_000, count - start))
-        seconds = until(lambda: _count(Status.WAITING) == count, 900, 1.0)
+        seconds = time_until(lambda: _count(Status.WAITING) == count, 900, 1.0)
         report.add("sleeping", _count(Status.WAITING), "workflows", **named)
         report.add("asleep_per_s", count / seconds, "workflows/s", **named)
         report.add("rss_mb", rss_mb(worker.pid), "MiB", **named)
@@ -148,7 +149,7 @@ def _parents(report: Report) -> None:
     _empty()
     with workers(1, "--slots=1"):
         run = parent.enqueue(20)
-        seconds = until(lambda: run.status == Status.SUCCESS, 60)
+        seconds = time_until(lambda: run.status == Status.SUCCESS, 60)
     report.add("parents_on_one_slot", seconds, "s", depth=20, slots=1)
 
 

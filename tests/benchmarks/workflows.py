@@ -17,8 +17,9 @@ from django.db.models import Max
 from django_durable.core.states import Status
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from tests.benchmarks.bodies import STEPS, steps
-from tests.benchmarks.crew import until, workers
+from tests.benchmarks.crew import workers
 from tests.benchmarks.report import Report
+from tests.support.waiting import until
 
 RUNS = 5_000
 ALONE = 2_000

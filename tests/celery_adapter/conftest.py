@@ -16,7 +16,7 @@ from django_durable.core.prefork import prefork_sources
 from django_durable.registry import workflows
 from django_durable.signals import code_loaded, process_started, process_stopping
 from tests.celery_adapter import project
-from tests.lifecycle.workers import WorkerProcess
+from tests.support.workers import WorkerProcess
 
 
 @pytest.fixture(scope="package", autouse=True)

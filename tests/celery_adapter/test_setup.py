@@ -22,7 +22,8 @@ from django_durable.models import Schedule, WorkflowStatus
 from django_durable.testing import drain
 from tests.celery_adapter.project import ADAPTER, CONFIG, calls, echo
 from tests.docs.blocks import blocks
-from tests.lifecycle.workers import LONGEST, _environment
+from tests.support.waiting import LONGEST
+from tests.support.workers import _environment
 
 
 class Conditional(schedule):

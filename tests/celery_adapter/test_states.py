@@ -9,7 +9,7 @@ from django.db import connection, transaction
 from django_durable import retrieve
 from django_durable.testing import drain
 from tests.celery_adapter.project import translate
-from tests.lifecycle.workers import LONGEST, until
+from tests.support.waiting import LONGEST, until
 
 pytestmark = pytest.mark.django_db(transaction=True)
 pools = pytest.mark.parametrize("options", [{}, {"time_limit": LONGEST}], ids=["thread", "process"])

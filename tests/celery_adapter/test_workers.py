@@ -25,7 +25,8 @@ from tests.celery_adapter.project import (
     return_in_outage,
     total,
 )
-from tests.lifecycle.workers import LONGEST, _environment, until
+from tests.support.waiting import LONGEST, until
+from tests.support.workers import _environment
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -26,6 +26,7 @@ from django_durable.models.claim import NO_KEYS
 from django_durable.planner.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, end, hold_snapshot
 from tests.claims.histories import ALWAYS, History, closing_peers, differences
+from tests.support.reads import count_buffers
 from tests.support.sizes import size
 from tests.testapp.workflows import echo
 
@@ -224,17 +225,6 @@ def buffers_of_claims() -> list[int]:
         touched.append(count_buffers() - before)
         end([run.id])
     return touched
-
-
-def count_buffers() -> int:
-    """Count the buffers of all tables and indexes except the catalogs, which other sessions read too."""
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT pg_stat_force_next_flush()")
-        cursor.execute(
-            "SELECT sum(heap_blks_hit + heap_blks_read + coalesce(idx_blks_hit + idx_blks_read, 0))::bigint "
-            "FROM pg_statio_user_tables"
-        )
-        return cursor.fetchone()[0]
 
 
 @contextmanager

@@ -16,6 +16,7 @@ from django_durable.models import Queue
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.signals import Wakeup
 from django_durable.worker.worker import WorkerThreads
+from tests.support.waiting import until
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -52,14 +53,6 @@ def worker() -> Iterator[WorkerThreads]:
         assert threads.finish(time.monotonic() + 20)
 
 
-def until(fact, seconds: float) -> bool:
-    end = time.monotonic() + seconds
-    while not fact():
-        if time.monotonic() > end:
-            return False
-    return True
-
-
 def someone_waits(cursor) -> bool:
     cursor.execute(WAITS)
     return cursor.fetchone() != (0,)
@@ -75,12 +68,12 @@ def test_claimed_runs_are_executed_even_if_the_commit_response_is_lost(limits):
     try:
         with override_settings(DURABLE={"LEASE": LEASE}), worker() as threads:
             with connection.cursor() as cursor:
-                assert until(lambda: someone_waits(cursor), 10)
+                until(lambda: someone_waits(cursor), 10)
                 threads.service_threads["poller"].cut_connection()
                 cursor.execute("SELECT pg_advisory_unlock(42)")
-            assert until(lambda: run.status == Status.PENDING, 5)
+            until(lambda: run.status == Status.PENDING, 5, interval=0)
             later = echo.enqueue(2)
-            assert until(lambda: later.status == Status.SUCCESS, LONGEST)
+            until(lambda: later.status == Status.SUCCESS, LONGEST)
             until(lambda: run.status == Status.SUCCESS, LONGEST)
             assert run.status == Status.SUCCESS
     finally:

@@ -17,24 +17,10 @@ from django_durable.models import Limit, WorkflowStatus
 from django_durable.planner.limits import QueueLimits, limit_bucket
 from tests.claims.claimers import claimer_of
 from tests.support.queue_world import ELSEWHERE, HERE, ME, PEER, PERIOD, QueueWorld, Row, load_rows
+from tests.support.samples import STRANGE
 from tests.support.sent_statements import texts
 
 pytestmark = pytest.mark.django_db
-
-STRANGE = [
-    "it's",
-    'say "x"',
-    "50%",
-    "%s",
-    "%(keys)s",
-    "back\\slash",
-    "{a,b}",
-    "NULL",
-    "ä漢",
-    "p:x",
-    "k:",
-    ";--",
-]
 
 
 def running(name: str | None, seq: int, *, of_key: bool = True, executor: UUID = PEER, **more: Any) -> Row:

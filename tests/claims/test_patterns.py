@@ -22,7 +22,7 @@ from django_durable.testing import drain, shift
 from django_durable.worker.maintenance.retention import Pruner
 from tests.benchmarks.data_sets import load_sleepers
 from tests.claims.claimers import claimer_of
-from tests.management.test_durable_limits import durable_limits
+from tests.support.commands import durable_limits
 from tests.support.queue_world import HERE, PEER, QueueWorld, Row, load_rows
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo

@@ -14,7 +14,7 @@ import pytest
 
 from django_durable.database import sql
 from example_project.devdb import Server
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 
 
 @pytest.fixture

@@ -17,9 +17,9 @@ from django_durable.models import Queue, WorkflowStatus
 from tests.benchmarks.data_sets import LOAD_READY, LOAD_RUNNING, QUEUE, load_sleepers
 from tests.benchmarks.pinned import END, end, hold_snapshot
 from tests.claims.claimers import claimer_of
-from tests.claims.test_count_from_oldest import count_buffers
-from tests.claims.test_many_full_limits import STRANGE
 from tests.support.queue_world import HERE, ME, QueueWorld, Row
+from tests.support.reads import count_buffers
+from tests.support.samples import STRANGE
 from tests.testapp.workflows import echo
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("new_tables")]

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import closing, contextmanager
 from uuid import uuid4
 
 import pytest
-from django.db import connection
 
 from django_durable.claims import cursors
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
-from tests.benchmarks.crew import until
-from tests.benchmarks.pinned import hold_snapshot
 from tests.support.mutants import in_sql
+from tests.support.reads import old_horizon
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -24,26 +20,6 @@ pytestmark = pytest.mark.django_db(transaction=True)
 def claimer(monkeypatch) -> Claimer:
     monkeypatch.setattr(cursors, "MANY_DEAD_ROWS", 5)
     return Claimer(uuid4(), "default")
-
-
-@contextmanager
-def old_horizon(dead_rows: int = 5) -> Iterator[None]:
-    """Hold a snapshot as a report does, without writing anything."""
-    with closing(connection.copy()) as report, connection.cursor() as cursor:
-        hold_snapshot(report)
-        for _ in range(cursors.OLD_HORIZON):
-            cursor.execute("SELECT pg_current_xact_id()")
-        WorkflowStatus.objects.filter(id__in=[echo.enqueue(0).id for _ in range(dead_rows)]).delete()
-        until(lambda: count_dead_rows() >= dead_rows, 30)
-        yield
-
-
-def count_dead_rows() -> int:
-    """Ask in a new session, because ANALYZE leaves out the rows that its own session has yet to report."""
-    with closing(connection.copy()) as other, other.cursor() as cursor:
-        cursor.execute("ANALYZE durable_workflow_status")
-        cursor.execute("SELECT pg_stat_get_dead_tuples('durable_workflow_status'::regclass)")
-        return cursor.fetchone()[0]
 
 
 def uses_cursors(claimer: Claimer) -> bool:

@@ -16,9 +16,9 @@ from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue
 from django_durable.testing import drain, shift
 from tests.benchmarks.pinned import end, hold_snapshot
-from tests.claims.test_count_from_oldest import count_buffers
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.races.stage import held
+from tests.support.reads import count_buffers
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -6,7 +6,6 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from collections import Counter
 from contextlib import suppress
 from io import StringIO
@@ -19,17 +18,18 @@ from django_durable import Status
 from django_durable.models import Executor, WorkflowStatus
 from tests.combinations import ledger, workflows
 from tests.combinations.features import FEATURES
+from tests.support.waiting import StillFalse, until
 
 PATIENCE = float(os.environ.get("PATIENCE", 60))  # seconds; set it lower to see failures sooner
 SLOTS = 50  # enough for all runs to wait at the gate
 
 
-def until(condition):
+def comes_true(condition):
     """Wait for a condition, and return whether it came true."""
-    end = time.monotonic() + PATIENCE
-    while not (is_true := condition()) and time.monotonic() < end:
-        time.sleep(0.1)
-    return is_true
+    try:
+        return until(condition, PATIENCE, 0.1)
+    except StillFalse:
+        return False
 
 
 def manage(*arguments):
@@ -64,7 +64,7 @@ class World:
         self.seen = {}  # the latest state of each run by its id, including runs that have been deleted
 
     def expect(self, condition, problem):
-        if not until(condition):
+        if not comes_true(condition):
             self.problems.append(problem)
 
     def start_worker(self, *options, **environment):
@@ -79,7 +79,7 @@ class World:
                 start_new_session=True,
             )
         self.workers.append(worker)
-        assert until(Executor.objects.filter(pid=worker.pid).exists), "the worker did not start"
+        assert comes_true(Executor.objects.filter(pid=worker.pid).exists), "the worker did not start"
 
     def stop_workers(self, number=signal.SIGTERM, *, with_children=False):
         while self.workers:
@@ -111,7 +111,7 @@ class World:
             for undoable in feature.variants:
                 feature.start(undoable, options)
         for feature in FEATURES:
-            assert until(lambda: self._has_stopped(feature)), f"{feature.name} did not start"  # noqa: B023
+            assert comes_true(lambda: self._has_stopped(feature)), f"{feature.name} did not start"  # noqa: B023
         first = [run.id for run in self.get_runs()]
         for feature in FEATURES:
             for undoable in feature.variants:
@@ -151,4 +151,4 @@ class World:
                 feature.unblock(self.get_runs(feature))
             return all(map(is_settled, self.refresh()))
 
-        until(has_settled)
+        comes_true(has_settled)

@@ -52,7 +52,7 @@ class DatabaseBackend(DurableBackend):
 def wait_for_worker() -> None:
     """Until one has started, and has begun what was enqueued."""
     from django_durable.models import Executor, WorkflowStatus
-    from tests.lifecycle.workers import until
+    from tests.support.waiting import until
 
     waiting = WorkflowStatus.objects.filter(status="ENQUEUED")
     until(lambda: Executor.objects.exists() and not waiting.exists())

@@ -31,7 +31,7 @@ DATABASE: dict[str, tuple[Replacement, ...]] = {
             f"from {OURS} import DatabaseBackend, run_worker, wait_for_worker",
         ),
         (r"\Aimport contextlib\n", r"from __future__ import annotations\nimport contextlib\n"),
-        (r"import copy\n", r"import copy\nfrom tests.lifecycle.workers import database_url\n"),
+        (r"import copy\n", r"import copy\nfrom tests.support.workers import database_url\n"),
         (r"from django_tasks_db\.\S+ import (?:\([^)]*\)|.*)", ""),  # for tests that are skipped
         (r"@exclusive_transaction\(\)", ""),
         (r"from tests import tasks as", "from tests.conformance import db_tasks as"),

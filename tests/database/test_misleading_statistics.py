@@ -5,8 +5,6 @@ Unlike the plan tests, these also see the ORM's queries, the triggers and the SQ
 
 from __future__ import annotations
 
-from contextlib import contextmanager
-
 import pytest
 from django.db import connection
 
@@ -26,8 +24,8 @@ from django_durable import (
 )
 from django_durable.models import Limit, Queue
 from django_durable.testing import drain
-from tests.races.stage import statement_names
 from tests.support.plans import LOAD_ENDED, LOAD_PASSING, LOAD_WHAT_HANGS, analyze_without_work
+from tests.support.reads import record_reads
 from tests.testapp.models import Customer, Order
 from tests.testapp.workflows import echo
 
@@ -38,29 +36,6 @@ pytestmark = [
 ]
 # Long ids make the primary key as deep as that of a large table, so that any other index seems cheaper.
 LOAD_LONG_IDS = LOAD_ENDED.replace("'idle' || i", "i || repeat('-', 450)")
-ROWS_READ = """
-SELECT relname, pg_stat_get_tuples_returned(oid) + pg_stat_get_xact_tuples_returned(oid)
-FROM pg_class WHERE relname LIKE 'durable%'
-"""
-
-
-@contextmanager
-def record_reads():
-    """Collect (rows, table or index, query) for the queries of the block."""
-    reads = []
-
-    def record(execute, text, *rest):
-        if "durable" not in text:
-            return execute(text, *rest)
-        before = dict(connection.connection.execute(ROWS_READ))
-        result = execute(text, *rest)
-        for name, rows in connection.connection.execute(ROWS_READ):
-            if rows > before[name]:
-                reads.append((rows - before[name], name, " ".join(statement_names(text))[-300:]))
-        return result
-
-    with connection.execute_wrapper(record):
-        yield reads
 
 
 def use_every_feature():

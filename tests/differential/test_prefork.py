@@ -12,6 +12,7 @@ import pytest
 
 from tests.differential.conftest import SETTINGS
 from tests.stack.processes import Project, until
+from tests.support.child_processes import is_gone
 
 pytestmark = pytest.mark.slow
 
@@ -86,13 +87,6 @@ def shop(project, server, tmp_path):
 @pytest.fixture
 def statuses(server):
     return lambda: dict(server.query("SELECT id, status FROM durable_workflow_status WHERE id !~ '-'"))
-
-
-def is_gone(pid):
-    try:
-        return psutil.Process(pid).status() == psutil.STATUS_ZOMBIE
-    except psutil.NoSuchProcess:
-        return True
 
 
 @pytest.mark.parametrize(

@@ -15,8 +15,8 @@ from django_durable import workflow
 from django_durable.exceptions import PayloadUnreadable
 from django_durable.management.export import run_document
 from django_durable.payloads.serializer import decode
-from tests.lifecycle.workers import database_url
 from tests.support.sizes import size
+from tests.support.workers import database_url
 
 INPUTS = {"payloads": 2000, "errors": 1000, "durations": 1000, "cron": 300, "exports": 20}
 

@@ -14,7 +14,7 @@ from django_durable import Cancel, Fail, Snooze, control, gather, recv, sleep, s
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import AppVersion, Queue, WorkflowStatus
 from django_durable.testing import drain
-from tests.management.test_durable_replay import (
+from tests.support.replays import (
     _nothing_ran_yet,
     deploy,
     first,

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from tests.lifecycle.workers import WorkerProcess
+from tests.support.workers import WorkerProcess
 from tests.testapp.models import Probe
 
 Start = Callable[..., WorkerProcess]

@@ -7,7 +7,8 @@ import pytest
 pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
 
 from django_durable import Status
-from tests.lifecycle.workers import are_all, hits, until
+from tests.support.waiting import until
+from tests.support.workers import are_all, hits
 from tests.testapp.lifecycle_workflows import run_agent
 from tests.testapp.models import Probe
 

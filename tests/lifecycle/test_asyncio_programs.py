@@ -7,8 +7,8 @@ import time
 from itertools import dropwhile
 from random import Random
 
-from tests.lifecycle.workers import GLANCE
 from tests.support.sizes import size
+from tests.support.waiting import GLANCE
 from tests.workflows.replay.asyncio_trials import Trials, choose_programs
 
 LIFETIMES = (0.2, 1.5)  # the range of seconds for which a worker executes runs

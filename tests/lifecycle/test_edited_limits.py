@@ -10,7 +10,8 @@ import pytest
 
 from django_durable import Status
 from django_durable.models import Limit, Queue
-from tests.lifecycle.workers import are_all, open_gate, until
+from tests.support.waiting import until
+from tests.support.workers import are_all, open_gate
 from tests.testapp.lifecycle_workflows import gated
 from tests.testapp.models import Probe
 

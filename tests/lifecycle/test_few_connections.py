@@ -11,8 +11,9 @@ from django.db import OperationalError, connection
 from django_durable import Status, control, health, retrieve
 from django_durable.exceptions import StepTimeout
 from django_durable.models import Executor
-from tests.lifecycle.workers import LEASE, are_all, database_url, until
 from tests.support.sizes import size
+from tests.support.waiting import until
+from tests.support.workers import LEASE, are_all, database_url
 from tests.testapp.hosted_workflows import acall, call, call_in_body, read_marks
 from tests.testapp.lifecycle_workflows import (
     books,

@@ -6,7 +6,8 @@ import pytest
 
 from django_durable import Status
 from django_durable.models import LostWorker, StepOutput, WorkflowStatus
-from tests.lifecycle.workers import WorkerProcess, hits, open_gate, until
+from tests.support.waiting import until
+from tests.support.workers import WorkerProcess, hits, open_gate
 from tests.testapp.long_workflows import (
     GATE,
     async_sequence,

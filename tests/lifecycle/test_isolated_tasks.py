@@ -10,9 +10,9 @@ from django.db import connection
 from django.utils import translation
 
 from django_durable import retrieve
-from tests.lifecycle.workers import until
+from tests.support.child_processes import is_running
+from tests.support.waiting import until
 from tests.testapp.models import Customer, Ledger, Probe
-from tests.workflows.processes.test_isolated import is_running
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 

@@ -6,8 +6,9 @@ import pytest
 
 from django_durable import Status
 from django_durable.models import StepOutput
-from tests.lifecycle.workers import are_all, hits, statuses, until
 from tests.support.sizes import size
+from tests.support.waiting import until
+from tests.support.workers import are_all, hits, statuses
 from tests.testapp.lifecycle_workflows import six_steps
 from tests.testapp.models import Ledger, Probe
 

@@ -6,7 +6,7 @@ from collections import Counter
 
 from django_durable import Status, retrieve
 from django_durable.models import EventHistory, Message, StreamEntry, WorkflowStatus
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.testapp.matrix_workflows import ASYNC_MOMENTS, MOMENTS, everything, everything_async, helper
 from tests.testapp.models import Ledger, Probe
 

@@ -10,7 +10,8 @@ from django.db import OperationalError
 
 from django_durable import Status
 from django_durable.models import Queue, StepOutput, WorkflowStatus
-from tests.lifecycle.workers import WorkerProcess, are_all, hits, open_gate, terminate_backends, until
+from tests.support.waiting import until
+from tests.support.workers import WorkerProcess, are_all, hits, open_gate, terminate_backends
 from tests.testapp.hosted_workflows import acall, call, read_marks
 from tests.testapp.lifecycle_workflows import gated, gated_books, six_steps
 from tests.testapp.models import Ledger, Probe

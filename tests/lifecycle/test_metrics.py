@@ -9,7 +9,8 @@ from urllib.request import urlopen
 
 import pytest
 
-from tests.lifecycle.workers import are_all, until
+from tests.support.waiting import until
+from tests.support.workers import are_all
 from tests.testapp.lifecycle_workflows import six_steps
 
 pytest.importorskip("prometheus_client")

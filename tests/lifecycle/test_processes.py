@@ -9,7 +9,8 @@ import time
 from django_durable import Status
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.worker.signals import SAME_REQUEST
-from tests.lifecycle.workers import LONGEST, are_all, open_gate, until
+from tests.support.waiting import LONGEST, until
+from tests.support.workers import are_all, open_gate
 from tests.testapp.lifecycle_workflows import gated, six_steps
 from tests.testapp.models import Probe
 

@@ -12,7 +12,8 @@ from django_durable.core.header_keys import EXEMPT_CRASHES_HEADER
 from django_durable.core.states import PARKED
 from django_durable.models import Executor, WorkflowStatus
 from tests.lifecycle.proxy import Proxy
-from tests.lifecycle.workers import database_url, hits, open_gate, until
+from tests.support.waiting import until
+from tests.support.workers import database_url, hits, open_gate
 from tests.testapp.lifecycle_workflows import killer, only_gate
 from tests.testapp.models import Probe
 

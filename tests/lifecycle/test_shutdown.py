@@ -11,7 +11,8 @@ import pytest
 from django_durable import Status, control
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.signals import SAME_REQUEST
-from tests.lifecycle.workers import LEASE, are_all, hits, open_gate, until
+from tests.support.waiting import until
+from tests.support.workers import LEASE, are_all, hits, open_gate
 from tests.testapp.lifecycle_workflows import gated, only_gate, six_steps
 from tests.testapp.models import Probe
 

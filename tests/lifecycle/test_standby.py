@@ -8,7 +8,8 @@ from contextlib import contextmanager
 from django.db import connection
 
 from django_durable import Status
-from tests.lifecycle.workers import are_all, open_gate, terminate_backends, until
+from tests.support.waiting import until
+from tests.support.workers import are_all, open_gate, terminate_backends
 from tests.testapp.lifecycle_workflows import gated_books, six_steps
 from tests.testapp.models import Ledger, Probe
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from django_durable import health
-from tests.lifecycle.workers import LONGEST, until
+from tests.support.waiting import LONGEST, until
 from tests.testapp.hosted_workflows import call, read_marks
 
 pytestmark = pytest.mark.slow

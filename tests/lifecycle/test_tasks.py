@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from tests.lifecycle.workers import hits, open_gate, until
+from tests.support.waiting import until
+from tests.support.workers import hits, open_gate
 from tests.testapp.models import Probe
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")

@@ -14,8 +14,9 @@ from django.db import connection
 from django_durable import Status
 from django_durable.models import WorkflowStatus
 from tests.lifecycle.proxy import Proxy
-from tests.lifecycle.workers import are_all, database_url, open_gate, terminate_backends, until
 from tests.support.faults import fault
+from tests.support.waiting import until
+from tests.support.workers import are_all, database_url, open_gate, terminate_backends
 from tests.testapp.hosted_workflows import acall, call, call_in_body, read_marks
 from tests.testapp.lifecycle_workflows import gated, six_steps
 from tests.testapp.models import Ledger, Probe

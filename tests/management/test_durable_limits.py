@@ -11,12 +11,13 @@ from io import StringIO
 from pathlib import Path
 
 import pytest
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError
 from django.db import connections
 
 from django_durable.management.output import table
 from django_durable.models import Limit
 from tests.factories import QueueFactory
+from tests.support.commands import durable_limits
 from tests.support.sizes import size
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
@@ -29,12 +30,6 @@ ROOT = Path(__file__).parents[2]
 class Terminal(StringIO):
     def isatty(self):
         return True
-
-
-def durable_limits(*arguments, stdout=None):
-    out = stdout or StringIO()
-    call_command("durable_limits", *arguments, stdout=out)
-    return out.getvalue()
 
 
 @pytest.fixture

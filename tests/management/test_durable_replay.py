@@ -3,54 +3,23 @@
 from __future__ import annotations
 
 import json
-from io import StringIO
 
 import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection
 
-from django_durable import recv, send, set_event, sleep, step, workflow
+from django_durable import recv, send, set_event, sleep, step
 from django_durable.models import Message, StepOutput, WorkflowStatus
-from django_durable.testing import drain
-from tests.support.declarations import undeclare
+from tests.support.replays import _nothing_ran_yet as _nothing_ran_yet
+from tests.support.replays import deploy, first, ran, recorded, replay
 
 pytestmark = pytest.mark.django_db
-ran: list[str] = []
-
-
-@step
-def first():
-    ran.append("first")
-    return 1
 
 
 @step
 def second():
     ran.append("second")
     return 2
-
-
-@pytest.fixture(autouse=True)
-def _nothing_ran_yet():
-    ran.clear()
-
-
-def deploy(function):
-    undeclare("replayed")
-    return workflow(name="replayed")(function)
-
-
-def recorded(function):
-    run = deploy(function).enqueue()
-    drain()
-    ran.clear()
-    return run
-
-
-def replay(run, **options):
-    out = StringIO()
-    call_command("durable_replay", run.id, stdout=out, **options)
-    return out.getvalue()
 
 
 def snapshot():

@@ -5,11 +5,10 @@ from __future__ import annotations
 import json
 import re
 from datetime import timedelta
-from io import StringIO
 from unittest.mock import patch
 
 import pytest
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError
 from django.db import connection
 from django.db.models import Value
 from django.utils import timezone
@@ -19,14 +18,9 @@ from django_durable.exceptions import TransitionRefused
 from django_durable.models import Event, StepOutput, WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.admin.runs import back_off, run_in
+from tests.support.commands import command
 
 pytestmark = pytest.mark.django_db
-
-
-def command(*arguments):
-    out = StringIO()
-    call_command("durable_runs", *arguments, stdout=out, stderr=out)
-    return out.getvalue()
 
 
 @pytest.fixture

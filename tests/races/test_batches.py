@@ -34,12 +34,13 @@ from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution, Runner
 from django_durable.workflows.state.host import Host
 from tests.races.executions import claim, running, status
-from tests.races.test_recorder import lock
 from tests.support.race import GLANCE, LONGEST
+from tests.support.row_locks import lock
+from tests.support.still_poller import Watch
+from tests.support.waiting import until
 from tests.support.worker_jobs import execute_claimed
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
-from tests.worker.test_poller import Watch
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -71,7 +72,7 @@ class Bench:
 
         self.executions.append(Execution(run, on_written))
         future = self.threads.submit(self._execute, self.executions[-1])
-        wait_until(lambda: self.writer.backlog >= backlog)
+        until(lambda: self.writer.backlog >= backlog, interval=GLANCE)
         return future
 
     def _execute(self, execution: Execution) -> Outcome:
@@ -81,7 +82,13 @@ class Bench:
             connections.close_all()
 
     def write_until_ended(self, *run_ids: str) -> None:
-        wait_until(lambda: self.written.keys() >= set(run_ids), self.writer.tick)
+        def have_ended() -> bool:
+            if self.written.keys() >= set(run_ids):
+                return True
+            self.writer.tick()
+            return False
+
+        until(have_ended, interval=GLANCE)
 
     def write_and_lose_response(self) -> None:
         def send_batch(batch: Any) -> Any:
@@ -90,14 +97,6 @@ class Bench:
 
         with pytest.raises(OperationalError):
             self.writer.write(send_batch)
-
-
-def wait_until(is_done: Callable[[], object], act: Callable[[], object] = lambda: None) -> None:
-    deadline = time.monotonic() + LONGEST
-    while not is_done():
-        assert time.monotonic() < deadline
-        act()
-        time.sleep(GLANCE)
 
 
 @pytest.fixture
@@ -256,7 +255,7 @@ def test_a_run_that_waits_for_a_quick_reply_receives_it_without_suspending(bench
     server = bench.claim(lambda: send("w", recv() + 1), "server")
     bench.start(lambda: send("server", 1) and recv())
     bench.writer.tick()
-    wait_until(lambda: bench.writer.backlog)
+    until(lambda: bench.writer.backlog, interval=GLANCE)
     bench.writer.tick()
     bench.execute(server)
     bench.write_until_ended("w", "server")

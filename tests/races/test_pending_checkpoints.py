@@ -23,9 +23,9 @@ from django_durable.workflows.runner import Execution, Runner
 from django_durable.workflows.state.host import Host
 from tests.factories import ExecutorFactory
 from tests.races.executions import cancel, claim, status
-from tests.races.test_recorder import lock
 from tests.support.faults import fault
 from tests.support.race import LONGEST
+from tests.support.row_locks import lock
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

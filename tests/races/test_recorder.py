@@ -22,6 +22,7 @@ from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.races.executions import running, status
 from tests.support.race import LONGEST
+from tests.support.row_locks import lock
 from tests.support.worker_jobs import submit
 
 SLEEP = Waiting(Wait(until=datetime.now(UTC) + timedelta(hours=1)))
@@ -72,10 +73,6 @@ def desk(race: Any) -> Iterator[Desk]:
 
 def write(writer: ResultWriter, checkpoint: Checkpoint) -> None:
     submit(writer, checkpoint).wait()
-
-
-def lock(workflow_id: str) -> None:
-    list(WorkflowStatus.objects.select_for_update().filter(pk=workflow_id))
 
 
 def steps() -> list[tuple[str, int]]:

@@ -18,7 +18,7 @@ from django_durable.worker.maintenance.timers import enqueue_delayed
 from django_durable.worker.maintenance.turns import pass_turns
 from tests.factories import ExecutorFactory
 from tests.races.executions import ANYBODY, end
-from tests.runs.test_turns import claim, claim_only, follow, get_arguments, ordered, replace
+from tests.support.turns import claim, claim_only, follow, get_arguments, ordered, replace
 
 
 @pytest.fixture(autouse=True)

@@ -20,7 +20,6 @@ from django_durable.models import Executor, Limit, Message, WorkflowStatus
 from django_durable.testing import crash_at, drain, shift
 from django_durable.testing.draining import EndlessDrain
 from tests.factories import ExecutorFactory
-from tests.lifecycle.workers import database_url, until
 from tests.meta.tree import ROOT
 from tests.releases import old_code
 from tests.releases.celery_project.scenario import check_finished, play
@@ -39,6 +38,8 @@ from tests.releases.mixed.workflows import (
     waits,
 )
 from tests.releases.old_code import PREVIOUS
+from tests.support.waiting import until
+from tests.support.workers import database_url
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -20,9 +20,9 @@ from django_durable.testing import drain, fail_step, shift
 from tests.admin.runs import back_off, run_in
 from tests.factories import LimitFactory, QueueFactory
 from tests.races.executions import owner, recover
+from tests.support.follow_ups import prune, shop  # noqa: F401
 from tests.support.worker_jobs import claim_ready, free_slot
 from tests.testapp.workflows import echo
-from tests.workflows.test_follow_ups import prune, shop  # noqa: F401
 
 pytestmark = pytest.mark.django_db
 

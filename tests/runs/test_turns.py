@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from datetime import timedelta
 
@@ -22,37 +21,17 @@ from django_durable.worker.maintenance.turns import pass_turns
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from django_durable.workflows.runtime.context import step_number
 from tests.races.executions import end, owner, recover
-from tests.support.worker_jobs import claim_ready, free_slot
+from tests.support.turns import claim, claim_only, follow, get_arguments, ordered, replace
+from tests.support.worker_jobs import free_slot
 from tests.testapp.workflows import echo, two_steps
 
 pytestmark = pytest.mark.django_db
-
-ordered = echo.using(limit_key="k", ordered=True)
-follow = echo.using(deduplication_id="d", on_duplicate="follow")
-replace = echo.using(deduplication_id="d", on_duplicate="replace")
 
 
 @pytest.fixture(autouse=True)
 def _no_broken_invariants(db):
     yield
     assert violations("default") == []
-
-
-def claim():
-    """Do a worker's maintenance, and claim all that is ready."""
-    pass_turns("default")
-    enqueue_delayed("default")
-    return claim_ready()
-
-
-def claim_only(run):
-    (claimed,) = claim()
-    assert claimed.id == run.id
-    return claimed
-
-
-def get_arguments(run):
-    return json.loads(run.record.input)["args"]
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from psycopg_pool import PoolTimeout
 
 from django_durable import health, step, workflow
 from django_durable.worker.in_web_server import BackgroundWorker
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.django_db(databases=["default", "second"], transaction=True)
 

@@ -9,10 +9,12 @@ import signal
 import socket
 import subprocess
 import sys
-import time
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from textwrap import dedent
+
+from tests.support import waiting
 
 TIMEOUT = 120  # seconds; only a failing test waits that long
 REPOSITORY = Path(__file__).parents[2]
@@ -35,13 +37,7 @@ _tester = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
 _ports = iter(sorted(range(15000 + _tester % 16, 32000, 16), key=lambda _: os.urandom(4)))
 
 
-def until(condition, seconds=TIMEOUT):
-    """Wait until the function returns a true value, and return that value."""
-    deadline = time.monotonic() + seconds
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"{condition} was still false after {seconds:g} s"
-        time.sleep(0.05)
-    return result
+until = partial(waiting.until, seconds=TIMEOUT, interval=0.05)  # Whole servers take longer than threads.
 
 
 def find_program(name):
@@ -99,7 +95,7 @@ class Process:
             assert result or was_running, f"{self.arguments} exited:\n{self.output}"
             return result
 
-        return until(check, seconds)
+        return until(check, seconds=seconds)
 
     def says(self, pattern):
         """Wait until the output matches a regular expression."""

@@ -8,8 +8,8 @@ import pytest
 
 from tests.stack.processes import Project
 from tests.stack.servers import Postgres
-from tests.stack.test_celery_libraries import add_celery
-from tests.stack.test_tenants import MODELS, NOTES, SETTINGS, run
+from tests.support.projects import add_celery
+from tests.support.tenant_project import MODELS, NOTES, SETTINGS, run
 
 WORKFLOWS = """
 import asyncio

@@ -169,5 +169,5 @@ def test_only_the_run_that_crashes_its_worker_is_quarantined(project, postgres):
             workers.append(project.worker())
         return not {"ENQUEUED", "PENDING", "DELAYED"} & set(statuses(postgres))
 
-    until(have_ended, 120)
+    until(have_ended, seconds=120)
     assert statuses(postgres) == ["SUCCESS", "SUCCESS", "MAX_RECOVERY_ATTEMPTS_EXCEEDED"]

@@ -7,13 +7,7 @@ from contextlib import ExitStack
 import psycopg
 import pytest
 
-WORKFLOWS = """
-    from django_durable import workflow
-
-    @workflow(name="app.nothing")
-    def nothing():
-        pass
-"""
+from tests.support.projects import WORKFLOWS
 
 
 def test_idle_connections_of_the_pooler_do_not_keep_a_worker_from_starting(

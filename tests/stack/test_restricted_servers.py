@@ -5,7 +5,7 @@ from __future__ import annotations
 import psycopg
 import pytest
 
-from tests.stack.test_poolers import WORKFLOWS
+from tests.support.projects import WORKFLOWS
 
 
 @pytest.fixture

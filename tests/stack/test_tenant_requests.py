@@ -9,8 +9,8 @@ import pytest
 
 from tests.stack.processes import Project, free_port
 from tests.stack.servers import Postgres
-from tests.stack.test_celery_libraries import add_celery
-from tests.stack.test_tenants import NOTES, SETTINGS, run
+from tests.support.projects import add_celery
+from tests.support.tenant_project import NOTES, SETTINGS, run
 
 MORE_SETTINGS = """
 ALLOWED_HOSTS = ["*"]

@@ -2,26 +2,14 @@
 
 from __future__ import annotations
 
-import json
 from contextlib import closing
 
 import pytest
 
 from tests.stack.processes import Project
 from tests.stack.servers import Postgres
+from tests.support.tenant_project import MODELS, NOTES, PRELUDE, SETTINGS, run
 
-SETTINGS = """
-TENANT_APPS = ["shop"]
-DATABASES["default"]["ENGINE"] = "django_tenants.postgresql_backend"
-DATABASE_ROUTERS = ["django_tenants.routers.TenantSyncRouter"]
-INSTALLED_APPS = ["django_tenants", "django.contrib.contenttypes", "django_durable", "app", "shop"]
-TENANT_MODEL, TENANT_DOMAIN_MODEL = "app.Client", "app.Domain"
-TENANT_LIMIT_SET_CALLS = "LIMIT_SET_CALLS" in os.environ
-TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
-SHARED_APPS = INSTALLED_APPS  # With a table in the public schema too, a query in the wrong one succeeds.
-HOOK = os.environ.get("HOOK", "django_durable.tenants.TenantContext")
-DURABLE = {"CONTEXT": [HOOK, "app.workflows.Counter"]}
-"""
 COPIED_HOOK = """
 from django.db import connection
 from django_tenants.utils import schema_context
@@ -52,21 +40,6 @@ def report_on_all(schemas):
         with schema_context(schema):
             reports[schema] = write_report()
     return reports
-"""
-MODELS = """
-from django.db import models
-from django_tenants.models import DomainMixin, TenantMixin
-
-class Client(TenantMixin): ...
-class Domain(DomainMixin): ...
-"""
-NOTES = """
-from django.db import models
-from django_durable import Runs
-
-class Note(models.Model):
-    text = models.TextField()
-    runs = Runs(on_delete="cancel")
 """
 WORKFLOWS = """
 import asyncio
@@ -229,20 +202,6 @@ async def count_entries():
     await awaited()
     return await sync_to_async(lambda: len(entries.get()))()
 """
-PRELUDE = """
-import json
-from django.core.management import call_command
-from django_durable import control, retrieve
-from django_durable.testing import drain
-from app.workflows import *
-
-def worker(*arguments):
-    import subprocess, sys
-    subprocess.run([sys.executable, "-m", "django", "run_queues", "--burst", *arguments], check=True)
-
-def report(value):
-    print(json.dumps(value))
-"""
 SCHEMAS = ["red", "blue", "public"]
 SET_UP = f"""
 from app.models import Client
@@ -270,11 +229,6 @@ def shop(tmp_path_factory):
         project.write("app/workflows.py", WORKFLOWS)
         project.python(PRELUDE + SET_UP)
         yield project
-
-
-def run(project, source, **environment):
-    """Run a script in the project and return what it reports."""
-    return json.loads(project.python(PRELUDE + source, **environment).splitlines()[-1])
 
 
 @pytest.mark.parametrize(

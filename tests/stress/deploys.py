@@ -25,7 +25,7 @@ LONGEST = 60.0  # seconds after the last deploy until all runs have ended
 
 def main() -> int:
     with server_and_record() as record:
-        from tests.benchmarks.crew import until
+        from tests.support.waiting import until
 
         crew = [start(0) for _ in range(WORKERS)]
         until(lambda: all(is_at_work(worker.pid) for worker in crew), 60)  # TERM would kill one that loads
@@ -68,7 +68,7 @@ def enqueue_until(stop: threading.Event) -> None:
 
 def deploy(release: int, crew: list[subprocess.Popen[bytes]], record: Path) -> None:
     """Replace one worker after the other: the next stops when the new one is at work."""
-    from tests.benchmarks.crew import until
+    from tests.support.waiting import until
 
     started = time.monotonic()
     for place, old in enumerate(crew):
@@ -88,9 +88,9 @@ def is_at_work(pid: int) -> bool:
 
 def conclude(crew: list[subprocess.Popen[bytes]], record: Path) -> int:
     """Wait until all runs have ended, stop the workers, and print what went wrong."""
-    from tests.benchmarks.crew import until
+    from tests.benchmarks.crew import time_until
 
-    seconds = until(lambda: left() == 0, LONGEST, 0.1)
+    seconds = time_until(lambda: left() == 0, LONGEST, 0.1)
     for worker in crew:
         worker.send_signal(signal.SIGTERM)
     for worker in crew:

@@ -38,8 +38,9 @@ def main(outages: list[float]) -> int:
 
 def survives(outage: float, record: Path) -> bool:
     """Go through one outage and print what it did."""
-    from tests.benchmarks.crew import rest, until
+    from tests.benchmarks.crew import rest
     from tests.stress.bodies import works
+    from tests.support.waiting import until
 
     record.write_text("")
     long = WORKERS * SLOTS // 2
@@ -63,8 +64,8 @@ def survives(outage: float, record: Path) -> bool:
 
 def slots_at_work(record: Path) -> int:
     """How many steps run at the same time, of as many as there are slots."""
-    from tests.benchmarks.crew import until
     from tests.stress.bodies import works
+    from tests.support.waiting import until
 
     record.write_text("")
     works.enqueue_many([((f"hold{n}", 1, HOLD), {}) for n in range(WORKERS * SLOTS)])

@@ -12,7 +12,7 @@ from django_durable import get_event, schedules, step, workflow
 from django_durable.exceptions import InvalidOption, SoftTimeout, StepTimeout
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, eager, shift
-from tests.workflows.processes.test_isolated import day_after
+from tests.support.child_processes import day_after
 
 contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db

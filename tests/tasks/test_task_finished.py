@@ -13,7 +13,7 @@ from django_durable import control, enqueue_by_name
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.tasks.delivery import done
 
 contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")

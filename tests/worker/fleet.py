@@ -14,7 +14,7 @@ from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.team import Team
 from tests.races.stage import statement_names
 from tests.support.still_clock import StillClock
-from tests.worker.test_poller import POLLING, Watch, ready
+from tests.support.still_poller import POLLING, Watch, ready
 
 MODULES = (*POLLING, "worker.services.listener", "worker.services.team")
 

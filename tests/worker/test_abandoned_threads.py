@@ -15,8 +15,8 @@ from django_durable import Status, arecv, control, recv, step, workflow
 from django_durable.exceptions import StepTimeout
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.testing import drain
-from tests.lifecycle.workers import until
-from tests.worker.test_event_loop import LONGEST, worker  # noqa: F401
+from tests.support.event_loop import worker  # noqa: F401
+from tests.support.waiting import LONGEST, until
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

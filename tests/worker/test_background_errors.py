@@ -16,8 +16,8 @@ from django_durable.worker.services.base import (
     Service,
     ServiceThread,
 )
-from tests.lifecycle.workers import until
 from tests.support.still_clock import StillClock
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30

@@ -16,7 +16,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.services import strays
 from django_durable.workflows.runtime.context import enclosing_workflow
 from django_durable.workflows.steps import batches
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 

@@ -20,7 +20,7 @@ from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.races.stage import held
 from tests.support.faults import CLAIMS, fault
 from tests.support.still_clock import StillClock
-from tests.worker.test_poller import POLLING, Watch, ready
+from tests.support.still_poller import POLLING, Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 BATCH = [("select_time", {})]

@@ -16,7 +16,7 @@ from django_durable.models import StepOutput
 from django_durable.runs.batch import Batch
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.workflows.calls import results
-from tests.lifecycle.workers import LONGEST, until
+from tests.support.waiting import LONGEST, until
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 

@@ -8,7 +8,7 @@ from django_durable import gather, recv, send, step, workflow
 from django_durable.erasure import erase
 from django_durable.models import StepOutput
 from django_durable.worker.in_web_server import BackgroundWorker
-from tests.lifecycle.workers import LONGEST, until
+from tests.support.waiting import LONGEST, until
 from tests.testapp.models import Customer
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("worker")]

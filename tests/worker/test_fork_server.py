@@ -11,9 +11,9 @@ import psutil
 import pytest
 
 from tests.differential.conftest import SETTINGS
-from tests.differential.test_prefork import is_gone
 from tests.stack.processes import Project, free_port, until
 from tests.stack.servers import Postgres
+from tests.support.child_processes import is_gone
 
 pytestmark = pytest.mark.slow
 

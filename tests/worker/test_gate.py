@@ -17,7 +17,7 @@ from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.workflows.processes import isolated
 from django_durable.workflows.runtime.context import enclosing_workflow
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.testapp.models import Probe
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]

@@ -15,7 +15,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.options import parse_keywords
 from django_durable.worker.services import monitors
 from django_durable.worker.signals import StopRequests
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -13,7 +13,7 @@ from django.db import connection
 from django_durable import step, workflow
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.pool import threads
-from tests.lifecycle.workers import LONGEST, until
+from tests.support.waiting import LONGEST, until
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 

@@ -13,8 +13,8 @@ from django_durable.database import notifications, statements
 from django_durable.worker.services import listener as listener_module
 from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.listener import Listener
-from tests.lifecycle.workers import until
 from tests.support.throttles import allow_notifications
+from tests.support.waiting import until
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -27,7 +27,7 @@ from django_durable import (
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.services import strays
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 

@@ -11,8 +11,8 @@ from django_durable import Status, arecv, control, send, workflow, workflow_id
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.workflows.calls import suspension
-from tests.lifecycle.workers import LONGEST, until
-from tests.workflows.calls.test_many_children import ASYNC_WAYS, WAYS
+from tests.support.parents import ASYNC_WAYS, WAYS
+from tests.support.waiting import LONGEST, until
 
 pytestmark = pytest.mark.slow
 

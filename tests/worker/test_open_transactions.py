@@ -33,7 +33,7 @@ from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.maintenance.recovery import Recovery
 from django_durable.worker.maintenance.timers import cancel_overdue, enqueue_woken
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
 

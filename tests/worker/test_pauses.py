@@ -16,7 +16,7 @@ from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.testing import shift
 from django_durable.worker import inline
 from django_durable.worker.in_web_server import BackgroundWorker
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.testapp.workflows import echo
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]

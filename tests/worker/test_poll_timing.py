@@ -11,8 +11,8 @@ from django_durable.worker.services.timing import LISTENING_INTERVAL, MAX_PAUSE,
 from tests.factories import QueueFactory
 from tests.races.stage import held
 from tests.support.still_clock import StillClock
+from tests.support.still_poller import ready
 from tests.worker.fleet import MODULES, Fleet
-from tests.worker.test_poller import ready
 
 pytestmark = pytest.mark.django_db
 

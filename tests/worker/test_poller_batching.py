@@ -15,8 +15,8 @@ from django_durable.worker.pool.slots import MAX_WAIT_FOR_SLOT, STALLED, ClaimAh
 from django_durable.worker.services.loop import WorkerLoop
 from django_durable.worker.services.writer import OUTCOME_INTERVAL
 from tests.support.still_clock import StillClock
+from tests.support.still_poller import POLLING, Watch, ready
 from tests.support.worker_jobs import claim_ready, submit
-from tests.worker.test_poller import POLLING, Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 SLOTS = 10

@@ -16,7 +16,8 @@ from django_durable.planner.limits import limit_bucket, partition_bucket, queue_
 from django_durable.worker.signals import Wakeup
 from tests.factories import QueueFactory
 from tests.support.sent_statements import texts
-from tests.worker.test_poller import LONGEST, Watch, ready
+from tests.support.still_poller import Watch, ready
+from tests.support.waiting import LONGEST
 
 pytestmark = pytest.mark.django_db
 

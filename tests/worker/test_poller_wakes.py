@@ -12,7 +12,8 @@ from django_durable import Status
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.worker.services.timing import MAX_PAUSE
 from tests.factories import QueueFactory, WorkflowFactory
-from tests.worker.test_poller import LONGEST, Watch, ready
+from tests.support.still_poller import Watch, ready
+from tests.support.waiting import LONGEST
 
 pytestmark = pytest.mark.django_db
 

@@ -23,7 +23,7 @@ from django_durable import (
 from django_durable.exceptions import StepProcessDied, StepTimeout
 from django_durable.models import EventHistory, Executor, WorkflowStatus
 from django_durable.worker.in_web_server import BackgroundWorker
-from tests.lifecycle.workers import LONGEST, until
+from tests.support.waiting import LONGEST, until
 from tests.testapp.workflows import echo
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]

@@ -17,9 +17,9 @@ from django_durable import set_event, step, workflow
 from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
 from django_durable.models import WorkflowStatus
 from django_durable.worker.in_web_server import BackgroundWorker
-from tests.lifecycle.workers import LONGEST, until
+from tests.support.child_processes import is_running
+from tests.support.waiting import LONGEST, until
 from tests.testapp.hosted_workflows import mark, read_marks
-from tests.workflows.processes.test_isolated import is_running
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 customer = ContextVar("customer", default=None)

@@ -24,7 +24,7 @@ from django_durable.worker.pool import threads as pool_threads
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.writer import ResultWriter
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo

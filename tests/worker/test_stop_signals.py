@@ -14,7 +14,7 @@ from collections.abc import Iterator
 import pytest
 
 from django_durable.worker.signals import StopRequests
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 
 SECONDS = 30
 LATER = 0.15  # seconds after which a signal is a new request

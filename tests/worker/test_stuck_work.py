@@ -11,7 +11,7 @@ from django_durable.models import Executor, Queue
 from django_durable.worker.services.monitors import SLOT_STUCK_AFTER, CheckOwnership, ReportUnservedQueues
 from tests.factories import ExecutorFactory, QueueFactory
 from tests.support.still_clock import StillClock
-from tests.worker.test_poller import Watch, ready
+from tests.support.still_poller import Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -18,8 +18,8 @@ from django_durable.worker.services.timing import MAX_PAUSE, SOON
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.support.mutants import in_sql
 from tests.support.still_clock import StillClock
+from tests.support.still_poller import ready
 from tests.worker.fleet import MODULES, Fleet
-from tests.worker.test_poller import ready
 
 pytestmark = pytest.mark.django_db
 LARGE = 32

@@ -16,12 +16,11 @@ from django_durable.models import Queue, Schedule, Turn, WorkflowStatus
 from django_durable.worker.maintenance.recovery import Recovery
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.benchmarks.pinned import end
-from tests.claims.test_when_to_use_cursors import old_horizon
-from tests.database.test_misleading_statistics import record_reads
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.races.stage import held
 from tests.support.mutants import in_sql
 from tests.support.plans import DELETE_PASSING, LOAD_PASSING
+from tests.support.reads import old_horizon, record_reads
 from tests.support.still_clock import StillClock
 from tests.testapp.workflows import echo
 

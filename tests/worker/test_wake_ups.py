@@ -32,8 +32,8 @@ from django_durable.worker.options import WorkerOptions
 from django_durable.worker.services import maintenance, poller, timing
 from django_durable.worker.signals import Wakeup
 from django_durable.worker.worker import WorkerThreads
-from tests.lifecycle.workers import LONGEST, until
 from tests.support.throttles import allow_notifications
+from tests.support.waiting import LONGEST, until
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 ROUNDS = 100

@@ -28,7 +28,7 @@ from django_durable.worker.signals import StopRequests
 from django_durable.worker.worker import Worker, get_resident_megabytes
 from django_durable.workflows.runner import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo, two_steps
 

@@ -17,7 +17,7 @@ from django_durable.payloads.serializer import json_serializer
 from django_durable.tasks import task
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

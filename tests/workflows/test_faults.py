@@ -24,8 +24,8 @@ from django_durable.payloads.serializer import json_serializer
 from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.workflows.runtime.context import enclosing_workflow
-from tests.lifecycle.workers import until
 from tests.support.faults import fault
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.django_db
 

@@ -6,7 +6,6 @@ import asyncio
 from contextlib import suppress
 from contextvars import Context
 from io import StringIO
-from types import SimpleNamespace
 
 import pytest
 from django.core.management import call_command
@@ -14,7 +13,7 @@ from django.db import transaction
 from django.utils import translation
 
 from django_durable import Status, continue_as_new, control, recv, registry, step, workflow
-from django_durable.core.states import FINAL, PARKED
+from django_durable.core.states import PARKED
 from django_durable.exceptions import (
     DuplicateDeclaration,
     Fail,
@@ -26,55 +25,11 @@ from django_durable.models import Limit, StepOutput, Undo, WorkflowStatus
 from django_durable.testing import crash_at, drain, eager, fail_step, shift
 from django_durable.worker.maintenance.retention import Pruner
 from django_durable.workflows.calls.handle import Handle
+from tests.support.follow_ups import prune
+from tests.support.follow_ups import shop as shop
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db
-
-
-@pytest.fixture
-def shop():
-    """Steps that write to `log`, a handler, and `buy`, which reserves, charges, and then fails or waits."""
-    log = []
-
-    @step(atomic=True)
-    def release(item):
-        log.append(f"release {item}")
-
-    @step(atomic=True, undo=release)
-    def reserve(item):
-        log.append(f"reserve {item}")
-
-    @step
-    def refund(item, idempotency_key):
-        log.append(f"refund {item}")
-
-    @step(undo=refund)
-    def charge(item, idempotency_key):
-        log.append(f"charge {item}")
-
-    @step
-    def close(status):
-        log.append(f"close {status}")
-
-    @workflow
-    def handler(run):
-        close(run.status)
-        return run.id, run.arguments()
-
-    @workflow(on_failure=handler)
-    def buy(item, then="fail"):
-        reserve(item)
-        charge(item=item)
-        if then == "wait":
-            recv()
-        elif then == "fail":
-            raise ValueError("no luck")
-
-    @workflow(on_failure=handler)
-    def fails():
-        raise ValueError("no luck")
-
-    return SimpleNamespace(**locals())
 
 
 BOUGHT, UNDONE = ["reserve 7", "charge 7"], ["refund 7", "release 7"]
@@ -85,10 +40,6 @@ def quarantine(run, settings):
     with crash_at("shop.charge", times=2):
         drain()
     assert run.status == PARKED
-
-
-def prune():
-    Pruner("default", dict.fromkeys(FINAL, 0)).run_once()
 
 
 # The handler

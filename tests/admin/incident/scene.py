@@ -10,10 +10,10 @@ import os
 import random
 import subprocess
 import sys
-import time
 from contextlib import ExitStack, contextmanager
 from datetime import timedelta
 from decimal import Decimal
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryFile
 from urllib.parse import urlsplit
@@ -29,9 +29,11 @@ from django_durable.models import Executor, Limit, Queue, StepOutput, WorkflowSt
 from django_durable.worker.maintenance.recovery import Recovery
 from django_durable.worker.maintenance.timers import cancel_overdue
 from tests.admin.incident import settings, workflows
+from tests.support.waiting import until
 
 ROOT = Path(__file__).resolve().parents[3]
 PATIENCE = 100  # seconds
+wait_until = partial(until, seconds=PATIENCE, interval=0.1)
 MINUTE = 60
 MOVE_BACK = """
 WITH moved AS (
@@ -244,10 +246,3 @@ def wait_for(status, *ids):
         return runs.filter(status=status).count() == len(ids)
 
     wait_until(have_arrived)
-
-
-def wait_until(condition):
-    deadline = time.monotonic() + PATIENCE
-    while not condition():
-        assert time.monotonic() < deadline, f"the workers did not get further than {control.counts()}"
-        time.sleep(0.1)

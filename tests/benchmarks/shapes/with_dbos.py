@@ -10,8 +10,8 @@ from typing import Any
 import psycopg
 from dbos import DBOS, SetEnqueueOptions
 
-from tests.benchmarks.crew import until
 from tests.benchmarks.shapes.measures import STEPS, Result, execute, settle_database, start_clock, stop_clock
+from tests.support.waiting import until
 
 URL = os.environ["DATABASE_URL"]
 QUEUE = "shapes"

@@ -21,9 +21,10 @@ from django.db.models import Max
 from django_durable import gather, recv, send, sleep, step, workflow, workflow_id
 from django_durable.signals import transition
 from example_project.database import database
-from tests.benchmarks.crew import rest, until
+from tests.benchmarks.crew import rest
 from tests.benchmarks.shapes import measures
 from tests.benchmarks.shapes.measures import BATCH, STEPS, Result, execute, start_clock, stop_clock
+from tests.support.waiting import until
 
 settings.configure(
     SECRET_KEY="for benchmarks only",

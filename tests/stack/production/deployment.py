@@ -122,7 +122,7 @@ class Deployment:
             assert [name for name, process in self.processes.items() if not process.is_running] == []
             return condition()
 
-        return until(check, seconds)
+        return until(check, seconds=seconds)
 
     def request(self, method, path, tenant, server):
         url = f"http://127.0.0.1:{self.ports[server]}/{path}"

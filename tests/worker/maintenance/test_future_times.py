@@ -17,7 +17,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.maintenance.future_times import correct_future_times
 from django_durable.worker.maintenance.recovery import Recovery, requeue_runs
 from tests.factories import ExecutorFactory
-from tests.lifecycle.workers import until
+from tests.support.waiting import until
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
 

@@ -30,8 +30,8 @@ from django_durable.exceptions import (
 from django_durable.testing import adrain, drain
 from django_durable.workflows.calls import results
 from tests.factories import WorkflowFactory
+from tests.support.samples import DeclaredFault
 from tests.testapp.workflows import echo
-from tests.workflows.steps.test_call import DeclaredFault
 
 VALUES = [
     None,

@@ -44,8 +44,9 @@ from django_durable.exceptions import (
 from django_durable.models import WorkflowStatus
 from django_durable.testing import shift
 from django_durable.workflows.processes import isolated
-from tests.lifecycle.workers import until
+from tests.support.child_processes import day_after, is_running
 from tests.support.still_clock import StillClock
+from tests.support.waiting import until
 from tests.testapp.models import Customer
 
 
@@ -63,11 +64,6 @@ class Fault(Exception):
     def __init__(self, code):
         super().__init__(f"code {code}")
         self.code = code
-
-
-@step(isolated=True)
-def day_after(day):
-    return [os.getpid(), date.fromordinal(day.toordinal() + 1)]
 
 
 @step(isolated=True)
@@ -138,15 +134,6 @@ def test_an_isolated_step_and_its_subprocesses_are_killed_on_timeout(tmp_path, m
         goes_on(str(pids))
     for pid in pids.read_text().split():
         until(lambda pid=pid: not is_running(pid))
-
-
-def is_running(pid):
-    """A process that has ended may not be collected yet."""
-    try:
-        with open(f"/proc/{pid}/stat") as file:
-            return file.read().rpartition(")")[2].split()[0] != "Z"
-    except (FileNotFoundError, ProcessLookupError):
-        return False
 
 
 @step(isolated=True, soft_timeout=50, timeout=60)

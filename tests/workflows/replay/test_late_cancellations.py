@@ -11,9 +11,9 @@ from django.db import transaction
 from django_durable import Status, arecv, control, send, step, workflow
 from django_durable.testing import drain
 from tests.support.crashes import die
+from tests.support.event_loop import worker  # noqa: F401
 from tests.support.worker_jobs import recover_all
 from tests.testapp.models import Ledger
-from tests.worker.test_event_loop import worker  # noqa: F401
 
 pytestmark = pytest.mark.django_db
 seen: list[object] = []

@@ -7,7 +7,7 @@ import pytest
 from django_durable import arecv, recv, send, step, workflow
 from django_durable.testing import drain
 from django_durable.workflows.runtime import guards
-from tests.workflows.calls.test_many_children import WAYS, start_parent
+from tests.support.parents import WAYS, start_parent
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 

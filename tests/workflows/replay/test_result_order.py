@@ -16,7 +16,7 @@ from django_durable.models import StepOutput
 from django_durable.testing import drain as drain_all
 from django_durable.testing import freeze
 from django_durable.workflows.replay.records import as_replayed, replayed
-from tests.worker.test_event_loop import worker  # noqa: F401
+from tests.support.event_loop import worker  # noqa: F401
 
 pytestmark = pytest.mark.django_db
 ORDER = [2, 0, 3, 1]

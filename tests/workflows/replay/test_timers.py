@@ -14,7 +14,7 @@ from django_durable import Status, arecv, asend, asleep, control, retrieve, send
 from django_durable.core.record_names import ASYNCIO_TIMER
 from django_durable.models import StepOutput
 from django_durable.testing import adrain, drain, fail_step, shift
-from tests.worker.test_event_loop import worker  # noqa: F401
+from tests.support.event_loop import worker  # noqa: F401
 
 pytestmark = pytest.mark.django_db
 HOUR = 3600

@@ -12,6 +12,7 @@ from django_durable import control, step, step_context, workflow, workflow_id
 from django_durable.exceptions import NotSerializable, OutsideWorkflow, StepRetriesExhausted
 from django_durable.models import StepOutput
 from django_durable.workflows.replay.history import read_history
+from tests.support.samples import DeclaredFault
 
 RESULTS: list[object] = [
     None,
@@ -27,13 +28,6 @@ RESULTS: list[object] = [
     Decimal("0"),
     datetime(2026, 1, 1, 12, tzinfo=UTC),
 ]
-
-
-class DeclaredFault(Exception):
-    def __init__(self, code, detail):
-        super().__init__(f"{code}: {detail}")
-        self.code = code
-        self.detail = detail
 
 
 @pytest.mark.parametrize("result", RESULTS, ids=repr)

@@ -1,0 +1,19 @@
+"""Calls management commands and returns their output."""
+
+from __future__ import annotations
+
+from io import StringIO
+
+from django.core.management import call_command
+
+
+def durable_limits(*arguments, stdout=None):
+    out = stdout or StringIO()
+    call_command("durable_limits", *arguments, stdout=out)
+    return out.getvalue()
+
+
+def command(*arguments):
+    out = StringIO()
+    call_command("durable_runs", *arguments, stdout=out, stderr=out)
+    return out.getvalue()
