@@ -134,7 +134,7 @@ MUTANTS = {
         ("in_batches",),
     ),
     "batches-without-end": Mutant(
-        in_source(batches.MatchingRows.read_keys, "pk__lte=cursor.last, ", ""),
+        in_source(batches.MatchingRows.read_keys, "pk__lte=position.last, ", ""),
         "has changed the rows",
         ("in_batches",),
     ),

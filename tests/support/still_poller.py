@@ -35,7 +35,7 @@ class Lease:
 class StillThreads:
     """Holds the executions that a thread pool was given. Those beyond its size are waiting for a thread."""
 
-    aside = absent = 0
+    blocked = absent = 0
 
     def __init__(self, size: int) -> None:
         self.size = size
