@@ -23,7 +23,6 @@ ACCEPTED = (
     r"needs (Django|Python) \d",
     r"\b(Linux|macOS|Windows|platform)\b",
     r"only root\b",
-    r"a history that includes release",  # A shallow clone or a source release lacks it.
     r"^does not apply: ",
 )
 
