@@ -14,6 +14,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PACKAGE = "django_durable"
 OURS = (PACKAGE, "tests", "example_project")
 UNTRACKED = {"__pycache__", "_build", "build", "dist", "htmlcov"}
+CI = {".ci", ".github"}
 
 
 class Module(NamedTuple):
@@ -60,4 +61,4 @@ def git_files(root: Path, *which: str) -> list[str]:
 
 def _is_kept(place: Path) -> bool:
     folders = place.parts[:-1]
-    return not any(part in UNTRACKED or (part.startswith(".") and part != ".ci") for part in folders)
+    return not any(part in UNTRACKED or (part.startswith(".") and part not in CI) for part in folders)
