@@ -1,1 +1,15 @@
-"""Every feature under every event, on real workers. See "The table of features and events" in the docs."""
+"""Tests every feature, such as a batch or an undo, under every event, such as a cancel or a bad deploy.
+
+One scenario plays an event for all features at once, with real workers and a server of its own. Each cell of
+the table checks that effects happened as often as the guarantees allow and were undone if they had to be,
+that nothing overlapped, and that the run ended without holding up others.
+
+    pytest tests/combinations                   # runs the whole table
+    python -m tests.combinations "bulk cancel"  # prints the workers' log and the problems of each feature
+
+The quick stage plays only the bulk cancel. Set `WORKER_POOL` to `prefork` or `threads` to choose how the
+Celery tasks run.
+
+To add a feature, write its workflow in `workflows.py` and list it in `FEATURES` in `features.py`.
+To add an event, see `events.py`.
+"""

@@ -1,6 +1,18 @@
 """The columns of the table. Each event happens while the runs of all features are at work.
 
-To add one, write a function with @event. It gets the world and the ids of those runs.
+To add one, suppose that every feature must survive Ctrl-C:
+
+1. Write `def interrupt(world, ids)` and decorate it with `@event("Ctrl-C", repeats=1)`. It is called while
+   the runs in `ids` are in the middle of their work. `repeats` is how often the event may repeat an effect
+   that isn't atomic; the default is never.
+2. Make the event happen: call `world.stop_workers(signal.SIGINT)`, then `world.start_worker()`. End with
+   `world.check_bystanders()`, which checks that unrelated work still runs. The scenario then lets all runs
+   finish.
+3. Every run must succeed, unless you add its id to `world.may_fail`. If the event makes no sense for a
+   feature, pass `skips={"batch": "the reason"}` to `@event`.
+4. Run `python -m tests.combinations Ctrl-C 2> ../workers.log`, so that the long log doesn't bury the result.
+   It prints a list of problems for each feature, and all should be empty. The slow stage finds the new event
+   by itself: `pytest tests/combinations -k Ctrl-C`.
 """
 
 from __future__ import annotations

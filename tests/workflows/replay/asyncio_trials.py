@@ -1,11 +1,17 @@
 """Runs the programs of `asyncio_programs.py`, sends them their messages, and shrinks those that fail.
 
-These environment variables change what the tests try:
+The two files named `test_asyncio_programs.py` run random async workflows whose tasks race, time out and
+cancel each other: in a worker, under `drain()`, and in workers that are killed. Each replay has to make the
+same calls and see the same outcomes, in the same order. A program that fails is shrunk, and printed with the
+first difference.
+
+To try other programs, run `pytest tests/workflows/replay/test_asyncio_programs.py -k many` with these
+environment variables:
 
     ASYNCIO_SEEDS=100:2100   a range of seeds, or a single one
-    ASYNCIO_FAMILY=timers    one of `FAMILIES`
+    ASYNCIO_FAMILY=timers    restricts the constructs to one of the `FAMILIES` in `asyncio_programs.py`
     ASYNCIO_PROGRAM='{...}'  a program from a failure message, which is run once for each seed
-    ASYNCIO_SHRINK=60        the seconds to spend on shrinking each kind of fault
+    ASYNCIO_SHRINK=60        the seconds to spend on shrinking each kind of fault, 20 by default
 """
 
 from __future__ import annotations
