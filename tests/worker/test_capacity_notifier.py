@@ -21,11 +21,15 @@ def notifications():
     """How many notifications another worker has heard since it was asked last."""
     connection.ensure_connection()
     with psycopg.connect(connection.connection.info.dsn, autocommit=True) as ears:
+        payloads = []
+        # In psycopg 3.2.1, notifies() misses what arrives during a query.
+        ears.add_notify_handler(lambda notification: payloads.append(notification.payload))
         ears.execute("LISTEN durable_line")
 
         def heard() -> int:
+            payloads.clear()
             ears.execute("SELECT 1")  # what was sent is there with the answer
-            return [each.payload for each in ears.notifies(timeout=0)].count(RUNS)
+            return payloads.count(RUNS)
 
         yield heard
 

@@ -7,8 +7,10 @@ import struct
 import threading
 from collections.abc import Iterator
 
+import psycopg
 import pytest
 from django.db.utils import ConnectionHandler
+from packaging.version import Version
 
 from django_durable.worker import startup
 
@@ -117,6 +119,9 @@ def test_a_localized_connection_error_is_not_treated_as_permanent(refusers, conn
     assert connect(HOST="127.0.0.1", PORT=refusers[0].port) is None
 
 
+@pytest.mark.xfail(
+    Version(psycopg.__version__) < Version("3.2.8"), reason="psycopg reports only the last host's error"
+)
 def test_a_connection_error_is_permanent_only_if_it_is_permanent_for_all_hosts(refusers, connect):
     refusers += [Refuser("28P01", LASTING["28P01"]), Refuser("57P03", PASSING["57P03"])]
     here, there = (str(refuser.port) for refuser in refusers)
