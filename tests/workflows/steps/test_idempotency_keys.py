@@ -107,6 +107,7 @@ EDITS = {
 
 
 @pytest.mark.parametrize("edit", EDITS)
+@pytest.mark.slow
 def test_another_call_in_its_place_stops_the_run_until_the_code_is_restored(begun, edit):
     charge, run = begun
     deploy(lambda: EDITS[edit](charge))
