@@ -510,7 +510,11 @@ def test_a_step_does_not_start_if_its_undo_is_invalid(shop, args, error):
         shop.log.append("reserve")
 
     if error is DuplicateDeclaration:
-        step(name=shop.release.name)(lambda item: None)
+
+        def namesake(item): ...
+
+        namesake.__module__ = shop.release.__module__
+        step(name=shop.release.name)(namesake)
     run = workflow(name="buy")(lambda: reserve(*args)).enqueue()
     with pytest.raises(error):
         drain(raise_errors=True)
