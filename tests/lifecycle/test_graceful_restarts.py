@@ -6,6 +6,7 @@ import pytest
 
 from django_durable import Status
 from django_durable.models import LostWorker, StepOutput, WorkflowStatus
+from tests.support.sizes import size
 from tests.support.waiting import until
 from tests.support.workers import WorkerProcess, hits, open_gate
 from tests.testapp.long_workflows import (
@@ -19,7 +20,7 @@ from tests.testapp.models import Ledger, Probe
 
 pytestmark = pytest.mark.slow
 
-RESTARTS = 20
+RESTARTS = size(8, thorough=20)
 WORKFLOWS = [sync_sequence] * 3 + [async_sequence, gathered_steps, gathered_branches]
 
 
@@ -32,7 +33,7 @@ def list_repeated_steps() -> list[tuple[str, str]]:
     return [step for step, starts in hits().items() if starts > 1]
 
 
-def test_twenty_graceful_restarts_repeat_no_step(start):
+def test_graceful_restarts_repeat_no_step(start):
     def start_worker() -> WorkerProcess:
         # With a long lease, a busy machine doesn't make a worker look dead.
         worker = start(f"--slots={len(WORKFLOWS)}", "--shutdown-timeout=4", DURABLE_LEASE="60")

@@ -36,7 +36,7 @@ from tests.support.counting import WAYS, count_by
 from tests.support.queue_world import HERE, QueueWorld, random_world
 from tests.support.sizes import size
 
-WORLDS = int(os.environ.get("CLAIM_WORLDS", size(200, thorough=600)))
+WORLDS = int(os.environ.get("CLAIM_WORLDS", size(100, thorough=600)))
 WORLDS_A_TEST = 50
 MAX_CLAIMERS = 3
 MAX_CLAIMS = 3  # of each: its first may find the queue held, and its second leave the keys to the peers

@@ -304,13 +304,13 @@ def compare_with_oracle(
 
 
 def test_steps_do_the_same_with_instances_as_with_ids():
-    compare_with_oracle(range(24), execute_ready=drain)
+    compare_with_oracle(range(size(8, thorough=24)), execute_ready=drain)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(100, size(200, thorough=3100), 100))
 def test_steps_in_a_worker_do_the_same_with_instances_as_with_ids(first):
-    compare_with_oracle(range(first, first + 100))
+    compare_with_oracle(range(first, first + size(50, thorough=100)))
 
 
 @pytest.mark.slow
