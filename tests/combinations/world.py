@@ -147,8 +147,9 @@ class World:
 
         def has_settled():
             meanwhile()
+            runs = self.refresh()
             for feature in FEATURES:
-                feature.unblock(self.get_runs(feature))
+                feature.unblock([run for run in runs if feature.owns(run)])
             return all(map(is_settled, self.refresh()))
 
         comes_true(has_settled)

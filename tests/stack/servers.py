@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import os
 import pwd
 import shutil
@@ -9,6 +10,7 @@ import signal
 import subprocess
 import tempfile
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
 
 import psycopg
@@ -23,6 +25,15 @@ def _make_folder():
     folder = Path(tempfile.mkdtemp(prefix="durable-stack-")).resolve()
     folder.chmod(0o711)
     return folder
+
+
+@cache
+def _create_template():
+    """Return a new data directory. Copying it is much faster than running initdb for each test."""
+    server = Postgres()
+    atexit.register(server.close)
+    server._create_data()
+    return server.data
 
 
 class Endpoint:
@@ -54,7 +65,7 @@ class Postgres(Endpoint, devdb.Server):
         self.port = free_port()
 
     def create(self, **settings):
-        self._create_data()
+        subprocess.run(["cp", "-Rp", _create_template(), self.data], check=True)
         return self.start(
             listen_addresses="127.0.0.1",
             unix_socket_directories="",

@@ -10,14 +10,31 @@ from xdist.scheduler import LoadScopeScheduling
 
 PLANS = re.compile(r"test_plans\.py::.*\[(wheel|system)-")  # a server is loaded once, whatever it is asked
 LONG = {  # files whose single tests take longest: none of them is begun while the others have no more to do
+    "test_beside_celery.py",
     "test_claim_limits.py",
     "test_count_from_oldest.py",
     "test_cursors.py",
     "test_earlier_demos.py",
+    "test_graceful_restarts.py",
     "test_kill_matrix.py",
     "test_example_project.py",
     "test_production.py",
     "test_unreachable.py",
+}
+SHARED_SETUP = {  # files with an expensive module fixture, which each process would otherwise set up again
+    "tests/admin/test_sqlite.py",
+    "tests/differential/test_waits.py",
+    "tests/meta/test_check_skips.py",
+    "tests/meta/test_distributions.py",
+    "tests/releases/test_program_0_2_databases.py",
+    "tests/releases/test_public_names.py",
+    "tests/stack/test_deleted_tenants.py",
+    "tests/stack/test_model_libraries.py",
+    "tests/stack/test_tenant_requests.py",
+    "tests/stack/test_tenants.py",
+    "tests/testing/test_databases.py",
+    "tests/worker/test_daily_loop.py",
+    "tests/worker/test_fork_server.py",
 }
 
 
@@ -34,7 +51,10 @@ class Shares(LoadScopeScheduling):  # type: ignore[misc]  # xdist ships no types
             return "celery_adapter"  # The adapter is migrated whenever a process enters this folder.
         if "test_stored_runs.py" in nodeid:
             return nodeid.rpartition("[")[2]  # the dump
-        return "browser" if "browser" in nodeid.partition("::")[0] else nodeid
+        file = nodeid.partition("::")[0]
+        if file in SHARED_SETUP:
+            return file
+        return "browser" if "browser" in file else nodeid
 
     def mark_test_complete(self, node: Any, item_index: int, duration: float = 0) -> None:
         """Forget what is done, which xdist would count again after each of thousands of tests."""
