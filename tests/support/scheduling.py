@@ -15,6 +15,7 @@ LONG = {  # files whose single tests take longest: none of them is begun while t
     "test_count_from_oldest.py",
     "test_cursors.py",
     "test_earlier_demos.py",
+    "test_everyday_edits.py",
     "test_graceful_restarts.py",
     "test_kill_matrix.py",
     "test_example_project.py",

@@ -25,6 +25,7 @@ from django_durable import (
 from django_durable.exceptions import ContinuedAsNew, OutsideWorkflow
 from django_durable.models import Message, StepOutput
 from django_durable.testing import drain
+from tests.support.sizes import size
 
 pytestmark = pytest.mark.django_db
 hits: list[int] = []
@@ -133,7 +134,7 @@ def test_continue_as_new_raises_outside_a_workflow():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("branches", [5, 200])
+@pytest.mark.parametrize("branches", [5, size(110, thorough=200)])  # more than the queries allowed
 def test_the_query_count_of_handling_a_message_does_not_grow_with_waiting_asyncio_tasks(branches):
     @workflow(name="lives.branches")
     async def body():

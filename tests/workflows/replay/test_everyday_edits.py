@@ -28,6 +28,7 @@ from django.core.management import CommandError, call_command
 from django_durable import Status, control
 from django_durable.management.commands import durable_replay
 from django_durable.models import WorkflowStatus
+from tests.support.sizes import IS_THOROUGH
 from tests.testapp.models import Ledger
 from tests.workflows.replay.everyday_edits import EDITS, NAMES, ORIGINAL, WAITS
 from tests.workflows.replay.everyday_shop import (
@@ -172,10 +173,18 @@ def find_problems(edit, deploy):
     return {order_id: found for order_id, found in problems.items() if found}
 
 
+def choose_edits(kind):
+    """Return all renames, but other edits only at every third position, unless THOROUGH is set."""
+    edits = EDITS[kind]
+    if IS_THOROUGH or kind.startswith("rename") or len(edits) < 3:
+        return edits
+    return edits[list(EDITS).index(kind) % 3 :: 3]  # Together, the kinds cover every position.
+
+
 @pytest.mark.parametrize("kind", EDITS)
 def test_each_run_ends_correctly_or_stops_safely_until_the_rollback(deploy, kind):
     failures = []
-    for edit in EDITS[kind]:
+    for edit in choose_edits(kind):
         with restoring_orders():
             problems = find_problems(edit, deploy)
         for order_id in UNDETECTABLE.get(edit.name, ()):
@@ -187,7 +196,7 @@ def test_each_run_ends_correctly_or_stops_safely_until_the_rollback(deploy, kind
 
 
 def test_each_undetectable_edit_is_tried():
-    assert set(UNDETECTABLE) <= {edit.name for edits in EDITS.values() for edit in edits}
+    assert set(UNDETECTABLE) <= {edit.name for kind in EDITS for edit in choose_edits(kind)}
 
 
 def test_the_orders_are_parked_at_their_points(deploy):
