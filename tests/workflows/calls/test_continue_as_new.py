@@ -25,7 +25,6 @@ from django_durable import (
 from django_durable.exceptions import ContinuedAsNew, OutsideWorkflow
 from django_durable.models import Message, StepOutput
 from django_durable.testing import drain
-from tests.support.sizes import size
 
 pytestmark = pytest.mark.django_db
 hits: list[int] = []
@@ -134,7 +133,7 @@ def test_continue_as_new_raises_outside_a_workflow():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("branches", [5, size(110, thorough=200)])  # more than the queries allowed
+@pytest.mark.parametrize("branches", [5, 200])
 def test_the_query_count_of_handling_a_message_does_not_grow_with_waiting_asyncio_tasks(branches):
     @workflow(name="lives.branches")
     async def body():
