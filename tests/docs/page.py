@@ -15,6 +15,7 @@ from tests.meta.tree import ROOT
 from tests.support.modules import make_module
 
 DOCS = ROOT / "docs"
+ALL_PAGES = sorted(path.relative_to(DOCS).as_posix() for path in DOCS.rglob("*.md"))
 TEST_SOURCES = [path.read_text() for path in (ROOT / "tests/docs/pages").glob("test_*.py")]
 FILE_NAME = re.compile(r"\n*# (\w+/\w+)\.py\n")
 

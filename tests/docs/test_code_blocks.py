@@ -13,12 +13,11 @@ from django_durable import conf
 from django_durable.core.states import LABELS, TRANSITIONS, Status
 from django_durable.worker.options import add_arguments
 from tests.docs.blocks import FENCED
-from tests.docs.page import DOCS, find_snippet, find_tests, python_blocks, snippets
+from tests.docs.page import ALL_PAGES, DOCS, find_snippet, find_tests, python_blocks, snippets
 from tests.meta.tree import ROOT
 
 # The Quickstart and the examples define models, so their tests build whole projects.
 PROJECTS = ("quickstart.md", "examples/")
-ALL_PAGES = sorted(path.relative_to(DOCS).as_posix() for path in DOCS.rglob("*.md"))
 PAGES = [name for name in ALL_PAGES if python_blocks(name) and not name.startswith(PROJECTS)]
 
 

@@ -33,6 +33,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.options import build_options
 from django_durable.worker.supervisor import GRACE
 from example_project.database import database
+from tests import simulation
 from tests.benchmarks.__main__ import arguments as benchmark_arguments
 from tests.benchmarks.data_sets import DATA_SETS
 from tests.benchmarks.fleet import LOADS as FLEET_LOADS
@@ -299,7 +300,9 @@ def test_the_documented_benchmark_commands_are_valid(monkeypatch):
 
 
 def test_the_documented_simulation_commands_are_valid(monkeypatch):
-    for line, _ in transcript("docs/contributing.md"):
+    lines = re.findall(r"^    (python .*)", simulation.__doc__, re.MULTILINE)
+    assert lines
+    for line in lines:
         words = words_of(line)
         assert words[:3] == ["python", "-m", "tests.simulation"]
         monkeypatch.setattr(sys, "argv", words[2:])

@@ -15,14 +15,13 @@ from prometheus_client import CollectorRegistry
 from django_durable import control, metrics, workflow
 from django_durable.testing import drain
 from tests.docs.blocks import BLOCKS, NOT_RUN, blocks, commands, parse
-from tests.docs.test_code_blocks import ALL_PAGES
+from tests.docs.page import ALL_PAGES
 from tests.testapp.workflows import echo
 
 # Before you add a page here, write a test that takes all its blocks of that language.
 # The README and the quickstart are followed by tests/stack/test_quickstart.py.
 TESTED = {
     "console": {
-        "docs/contributing.md",
         "docs/flow/limits.md",
         "docs/reference/commands.md",
         "docs/workflows/versions.md",
