@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 
 from django_durable import gather, sleep, step, workflow
-from django_durable.runs import headers
+from django_durable.runs import caller_context
 from django_durable.signals import workflow_enqueued
 from django_durable.testing import drain, shift
 from django_durable.workflows.runtime.hooks import around_steps
@@ -37,7 +37,7 @@ def tracing(settings, monkeypatch, provider):
     yield
     around_steps.clear()
     workflow_enqueued.disconnect(dispatch_uid="django_durable.tracing")
-    headers._load_hook.cache_clear()
+    caller_context._load_hook.cache_clear()
 
 
 def spans():

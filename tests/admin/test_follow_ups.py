@@ -50,7 +50,7 @@ def test_the_list_shows_the_undo_status_and_no_retry_button_for_a_run_that_has_a
     shop.buy.using(id="sale-2").enqueue(2)
     drain()
     listed = admin_client.get(reverse("admin:durable_workflowstatus_changelist")).context["cl"].result_list
-    rows = {run.pk: (strip_tags(run.summary), run.button) for run in listed}
+    rows = {run.pk: (strip_tags(run.cells.summary), run.cells.button) for run in listed}
     assert rows["sale-1"][0].startswith("Undo failed")
     assert rows["sale-2"][0].startswith("Undone")
     assert rows["sale-1"][1] == rows["sale-2"][1] == ""

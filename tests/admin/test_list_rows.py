@@ -20,7 +20,7 @@ LIST = "/admin/durable/workflowstatus/"
 
 
 def read_rows(client, **filters):
-    return {run.name: run for run in client.get(LIST, filters).context["cl"].result_list}
+    return {run.name: run.cells for run in client.get(LIST, filters).context["cl"].result_list}
 
 
 def test_a_child_run_is_listed_with_its_links_unless_only_top_level_runs_are_shown(admin_client, admin_user):

@@ -243,7 +243,9 @@ def test_failures_stored_by_old_and_new_releases_are_grouped_by_their_underlying
     assert (most.error, most.message, most.count.number) == ("ConnectionError", "no answer", 3)
     assert other.error == "TimeoutError"
     listed = admin_client.get(most.count.url).context["cl"].result_list
-    assert ["ConnectionError" in run.summary and "no answer" in run.summary for run in listed] == [True] * 3
+    assert [
+        "ConnectionError" in run.cells.summary and "no answer" in run.cells.summary for run in listed
+    ] == [True] * 3
 
 
 def test_the_menu_of_the_admin_links_to_the_overview(admin_client):

@@ -160,7 +160,7 @@ class TestCommands:
     def test_a_list_action_redirects_back_with_the_same_filters(self, admin_client):
         run = run_in(Status.ERROR, queue="mail")
         listed = admin_client.get("/admin/durable/workflowstatus/?status=ERROR&queue=mail")
-        button = listed.context["cl"].result_list[0].button
+        button = listed.context["cl"].result_list[0].cells.button
         address = button.split('formaction="')[1].split('"')[0].replace("&amp;", "&")
         response = admin_client.post(address)
         assert response.headers["Location"] == "/admin/durable/workflowstatus/?status=ERROR&queue=mail"

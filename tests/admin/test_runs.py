@@ -435,7 +435,7 @@ def test_an_anonymous_visitor_is_redirected_to_the_login_page(client):
 def test_an_ordered_run_waiting_behind_another_cannot_be_started_early(admin_client):
     _first, second = (enqueue_by_name("any", options=Options(limit_key="k", ordered=True)) for _ in range(2))
     (row,) = admin_client.get(LIST, {"q": second.id}).context["cl"].result_list
-    assert "Start now" not in row.button
+    assert "Start now" not in row.cells.button
     address = reverse("admin:durable_workflowstatus_do", args=[second.id, "start_now"])
     assert "1 run was skipped" in admin_client.post(address, follow=True).text
     assert not second.record.activity

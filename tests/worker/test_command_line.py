@@ -28,6 +28,7 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.instrumentation import Span, report
+from django_durable.management import log_setup
 from django_durable.models import Limit
 from django_durable.payloads.errors import describe
 from django_durable.worker.options import add_arguments, build_child_arguments, build_options, get_child_file
@@ -186,7 +187,7 @@ def lines(monkeypatch):
     undo = []
 
     def configure(verbosity: int | None = None, style: str | None = "text") -> StringIO:
-        undo.append(logs.configure(verbosity, style, stream))
+        undo.append(log_setup.configure(verbosity, style, stream))
         return stream
 
     yield configure
@@ -334,9 +335,9 @@ def test_a_steps_own_log_line_is_shown_with_the_id_of_its_run(drain, monkeypatch
     fulfil.using(id="order-7").enqueue()
     stream = StringIO()
     with monkeypatch.context() as patch, ExitStack() as stack:
-        for logger in (logs.package, logs.everything):  # as under Django's defaults
+        for logger in (logs.package, log_setup.everything):  # as under Django's defaults
             patch.setattr(logger, "handlers", [])
-        stack.callback(logs.configure(None, style, stream))
+        stack.callback(log_setup.configure(None, style, stream))
         drain()
     (line,) = [line for line in stream.getvalue().splitlines() if "packed the tea" in line]
     assert named in line
@@ -354,10 +355,10 @@ def test_a_project_that_configures_logging_keeps_its_handlers(lines):
 
 def test_the_command_leaves_the_projects_console_as_it_found_it(monkeypatch):
     console = logging.StreamHandler()
-    monkeypatch.setattr(logs.everything, "handlers", [console])
-    undo = logs.configure(None, None)
+    monkeypatch.setattr(log_setup.everything, "handlers", [console])
+    undo = log_setup.configure(None, None)
     undo()
-    assert (logs.everything.handlers, console.filters) == ([console], [])
+    assert (log_setup.everything.handlers, console.filters) == ([console], [])
 
 
 WITHOUT_PSYCOPG_3 = """

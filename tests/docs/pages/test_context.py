@@ -8,7 +8,7 @@ import pytest
 
 from django_durable import workflow
 from django_durable.models import WorkflowStatus
-from django_durable.runs import headers
+from django_durable.runs import caller_context
 from django_durable.signals import process_started, process_stopping, transition
 from django_durable.testing import drain
 
@@ -21,7 +21,7 @@ def page(load_page, settings):
     transition.disconnect(page.record_failure, sender=WorkflowStatus)
     process_started.disconnect(page.connect_to_search)
     process_stopping.disconnect(page.disconnect_from_search)
-    headers._load_hook.cache_clear()  # The next test loads the classes again.
+    caller_context._load_hook.cache_clear()  # The next test loads the classes again.
 
 
 def test_a_job_and_its_child_get_the_request_id(page):
