@@ -38,7 +38,10 @@ SELECT concat(
     '-- ' || col_description(attrelid, attnum) || E'\n    ',
     quote_ident(attname), ' ', format_type(atttypid, atttypmod),
     CASE WHEN attnotnull THEN ' NOT NULL' END,
-    ' DEFAULT ' || pg_get_expr(adbin, adrelid, true),
+    CASE attgenerated
+        WHEN 's' THEN ' GENERATED ALWAYS AS (' || pg_get_expr(adbin, adrelid, true) || ') STORED'
+        ELSE ' DEFAULT ' || pg_get_expr(adbin, adrelid, true)
+    END,
     ' GENERATED ' || CASE attidentity WHEN 'a' THEN 'ALWAYS' WHEN 'd' THEN 'BY DEFAULT' END || ' AS IDENTITY'
 )
 FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
