@@ -419,11 +419,15 @@ class WhyWaiting:
         if run.claim_seq is None:  # It no longer counts toward limits, so it has to be queued again.
             text = _("Due, and waiting for a worker to queue it.")
             return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
-        if not self.in_brief and run.queue in self.queues:
+        queue = self.queues.get(run.queue)
+        if self.in_brief and queue and (queue.worker_concurrency or queue.partition_worker_concurrency):
+            # A brief reason doesn't check these limits, so it can't tell whether a slot is what is missing.
+            return Reason(cause=Cause.NEXT, text=_("Ready to continue."), since=run.wake_at)
+        if not self.in_brief and queue:
             # It still counts toward the shared limits, so only those per worker can stop it.
             full = self._get_limits(run.queue).explain_worker_limit(run, self.workers.able(run))
-            if obstacle := full or self._position_of_woken(run):
-                return replace(obstacle, text=" ".join([_("Ready to continue."), obstacle.text]))
+            if blocker := full or self._position_of_woken(run):
+                return replace(blocker, text=" ".join([_("Ready to continue."), blocker.text]))
         text = _("Ready to continue, and waiting for a free worker slot.")
         return Reason(cause=Cause.NEXT, text=text, since=run.wake_at)
 

@@ -223,6 +223,12 @@ class TestQueuePosition:
         run_in(Status.PENDING, executor_id=worker.pk)
         assert causes(due()) == [Cause.WORKERS_FULL]
 
+    def test_the_list_does_not_blame_slots_under_a_limit_per_worker(self, admin_client):
+        due()
+        assert "worker slot" in admin_client.get("/admin/durable/workflowstatus/").text
+        Queue.objects.set("default", partition_worker_concurrency=1)
+        assert "worker slot" not in admin_client.get("/admin/durable/workflowstatus/").text
+
     def test_a_due_run_in_a_paused_queue_is_not_said_to_wait_for_a_slot(self):
         run = due()
         control.pause("default")
