@@ -192,9 +192,8 @@ class WorkerThreads:
         self.poller.close()
         self.team.leave()
         if (executor := self.heartbeat.executor) is not None:
-            self.crash_exemptions.exempt_loss(
-                executor
-            )  # The platform may kill this worker before its runs have ended.
+            # The platform may kill this worker before its runs have ended.
+            self.crash_exemptions.exempt_loss(executor)
         # Maintenance keeps running, because it enforces the deadlines of the remaining runs.
         if "listener" in self.service_threads:
             self.service_threads["listener"].ask_to_stop()

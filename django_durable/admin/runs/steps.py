@@ -206,9 +206,8 @@ class Steps:
         runs = WorkflowStatus.objects.using(self.history.using).filter(pk__in=ids)
         children = list(runs.only(*CHILD_COLUMNS).annotate(clock=ClockTimestamp()))
         if waiting := [child for child in children if child.status in (Status.WAITING, Status.DELAYED)]:
-            self._reasons_of_children |= explain(
-                waiting, runs.db
-            )  # Their chips say whether they are retrying.
+            # Their chips say whether they are retrying.
+            self._reasons_of_children |= explain(waiting, runs.db)
         return {child.pk: child for child in children}
 
     def _build_row(self, call: RunCall, payloads: dict[int, Any], child: WorkflowStatus | None) -> StepRow:

@@ -287,9 +287,8 @@ class CallServer:
     def _create_slot(self, reason: locks.WaitKind, keeps_process: bool) -> locks.Slot:
         if reason is locks.WaitKind.LOCK:
             return RemoteSlot(self._worker, reason)
-        return (
-            locks.Slot()
-        )  # Only the call's own code releases the slot for a task, with `create_task_slot()`.
+        # Only the call's own code releases the slot for a task, with `create_task_slot()`.
+        return locks.Slot()
 
     def _execute(self, call: IsolatedCall, references: list[Reference], started: float) -> bytes:
         """Call the isolated step or task, and return the encoded message that reports its value or error.
