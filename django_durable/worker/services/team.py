@@ -67,7 +67,7 @@ class Team(Service):
         self._has_left = False
         self._read_at = -math.inf
         self._extra_answers = 0
-        self._was_out_of_turn = False
+        self._was_backup = False
 
     @property
     def size(self) -> int:
@@ -76,7 +76,7 @@ class Team(Service):
     def answer(self, call: Call) -> ResponseRole | None:
         """Return this worker's part in answering a notification now, or None if that is left to others."""
         position = self._get_position(call)
-        self._was_out_of_turn = position >= FIRST_CALLED
+        self._was_backup = position >= FIRST_CALLED
         if position >= call.workers:
             if not (self._extra_answers and self.has_free_slot()):
                 return None
@@ -92,7 +92,7 @@ class Team(Service):
         """Note that this worker has claimed runs."""
         # If it is full now, or has got runs that were meant for others, then many others may be full or dead.
         # It saves time if the few that aren't answer without waiting to be called.
-        if fills_slots or self._was_out_of_turn:
+        if fills_slots or self._was_backup:
             self._extra_answers = EXTRA_ANSWERS
 
     def choose_rest(self) -> float:

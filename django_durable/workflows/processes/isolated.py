@@ -301,7 +301,7 @@ class ProcessCall:
         self._soft_timeout = target.limits.soft_timeout or math.inf  # infinite once it has been signalled
         self._seconds_used: list[float] = []  # at each pause of the timeouts that hasn't ended
         self._connection_waits: list[ExitStack] = []
-        self._slots = {reason: create_slot(reason, keeps_process=True) for reason in WaitKind}
+        self._slots = {kind: create_slot(kind, keeps_process=True) for kind in WaitKind}
         self._may_have_left_slot = False
 
     def run(self, pickled: bytes, may_clean_up: Callable[[], bool] | None) -> ProcessEnding:
@@ -378,15 +378,15 @@ class ProcessCall:
             case Kind.STOPS_WAITING if self._connection_waits:
                 self._connection_waits.pop().close()
             case Kind.LEAVES_SLOT:
-                reason = pickle.loads(message.payload)
-                waiting = self._slots[reason].leave()
-                if waiting or reason is WaitKind.LOCK:
+                wait_kind = pickle.loads(message.payload)
+                waiting = self._slots[wait_kind].leave()
+                if waiting or wait_kind is WaitKind.LOCK:
                     self._may_have_left_slot = True
                 self._process.send(ChannelMessage(Kind.WAITING_RUNS, b"%d" % waiting))
             case Kind.WANTS_SLOT:
-                reason, timeout = pickle.loads(message.payload)
+                wait_kind, timeout = pickle.loads(message.payload)
                 asked = time.monotonic()
-                self._slots[reason].come_back(timeout)
+                self._slots[wait_kind].come_back(timeout)
                 self._began += time.monotonic() - asked  # The code isn't to blame for that wait.
                 self._process.send(ChannelMessage(Kind.HAS_SLOT))
             case Kind.PAUSES_TIMEOUT:

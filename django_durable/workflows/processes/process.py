@@ -284,9 +284,9 @@ class CallServer:
             self._logs.record_keys()
         return started
 
-    def _create_slot(self, reason: locks.WaitKind, keeps_process: bool) -> locks.Slot:
-        if reason is locks.WaitKind.LOCK:
-            return RemoteSlot(self._worker, reason)
+    def _create_slot(self, kind: locks.WaitKind, keeps_process: bool) -> locks.Slot:
+        if kind is locks.WaitKind.LOCK:
+            return RemoteSlot(self._worker, kind)
         # Only the call's own code releases the slot for a task, with `create_task_slot()`.
         return locks.Slot()
 

@@ -64,22 +64,22 @@ class WorkerLink:
 class RemoteSlot(Slot):
     """The slot of the worker's thread that waits for this process. That thread's `ThreadSlot` decides."""
 
-    def __init__(self, worker: WorkerLink, reason: WaitKind) -> None:
+    def __init__(self, worker: WorkerLink, wait_kind: WaitKind) -> None:
         self._worker = worker
-        self._reason = reason
+        self._wait_kind = wait_kind
         self._has_asked = False
 
     def leave(self) -> int:
         if self._worker.is_in_fork:
             return 0
-        if self._reason is WaitKind.LOCK:
+        if self._wait_kind is WaitKind.LOCK:
             is_disconnected = close_spare_connections()
             if not is_disconnected:
                 return 0
         self._has_asked = True
-        return int(self._worker.ask(Kind.LEAVES_SLOT, Kind.WAITING_RUNS, pickle.dumps(self._reason)))
+        return int(self._worker.ask(Kind.LEAVES_SLOT, Kind.WAITING_RUNS, pickle.dumps(self._wait_kind)))
 
     def come_back(self, timeout: float | None = None) -> None:
         if self._has_asked:
             self._has_asked = False
-            self._worker.ask(Kind.WANTS_SLOT, Kind.HAS_SLOT, pickle.dumps((self._reason, timeout)))
+            self._worker.ask(Kind.WANTS_SLOT, Kind.HAS_SLOT, pickle.dumps((self._wait_kind, timeout)))
