@@ -10,7 +10,6 @@ from xdist.scheduler import LoadScopeScheduling
 
 PLANS = re.compile(r"test_plans\.py::.*\[(wheel|system)-")  # a server is loaded once, whatever it is asked
 LONG = {  # files whose single tests take longest: none of them is begun while the others have no more to do
-    "test_beside_celery.py",
     "test_claim_limits.py",
     "test_count_from_oldest.py",
     "test_cursors.py",
@@ -20,11 +19,9 @@ LONG = {  # files whose single tests take longest: none of them is begun while t
     "test_kill_matrix.py",
     "test_example_project.py",
     "test_production.py",
-    "test_unreachable.py",
 }
 SHARED_SETUP = {  # files with an expensive module fixture, which each process would otherwise set up again
     "tests/admin/test_sqlite.py",
-    "tests/differential/test_waits.py",
     "tests/meta/test_check_skips.py",
     "tests/meta/test_distributions.py",
     "tests/releases/test_program_0_2_databases.py",
@@ -37,6 +34,17 @@ SHARED_SETUP = {  # files with an expensive module fixture, which each process w
     "tests/worker/test_daily_loop.py",
     "tests/worker/test_fork_server.py",
 }
+# These mostly wait. One process takes them all, while the others keep the cores busy.
+WAITING = (
+    "tests/differential/",
+    "tests/lifecycle/test_few_connections.py",
+    "tests/lifecycle/test_lost_leases_and_connections.py",
+    "tests/lifecycle/test_quarantine.py",
+    "tests/lifecycle/test_shutdown.py",
+    "tests/lifecycle/test_unreachable.py",
+    "tests/worker/test_gate.py",
+    "tests/worker/test_wake_ups.py",
+)
 
 
 class Shares(LoadScopeScheduling):  # type: ignore[misc]  # xdist ships no types
@@ -46,6 +54,8 @@ class Shares(LoadScopeScheduling):  # type: ignore[misc]  # xdist ships no types
         asked = PLANS.search(nodeid)
         if asked:
             return asked[1]
+        if nodeid.startswith(WAITING):
+            return "waiting"
         if nodeid.startswith("tests/combinations/"):
             return nodeid.rpartition(": ")[0]  # the event
         if nodeid.startswith("tests/celery_adapter/"):
