@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import timedelta
+from enum import StrEnum
 from random import random as chance
 from typing import Any, NamedTuple
 
@@ -49,6 +50,13 @@ class Retry(Exception):
 
 
 Retry.__module__ = "django_durable.tasks.attempts"  # Stored errors use this path, so it must never change.
+
+
+class PassingProblem(StrEnum):
+    """A problem with the database for which a step gets extra attempts, so that its run isn't undone."""
+
+    UNFIT_TABLE = "unfit_table"
+    FULL_DISK = "full_disk"
 
 
 class Backoff(NamedTuple):

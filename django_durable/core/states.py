@@ -82,6 +82,7 @@ LABELS = {
 RETRYING = "retrying"
 TIMED_OUT = "timed_out"
 WITHOUT_CODE = "no_code"
+EXTRA_ATTEMPT = "extra_attempt"
 UNDO_FAILED = "undo_failed"
 APPROVAL = "approval"
 IN_FLIGHT = "in_flight"
@@ -98,6 +99,7 @@ STATUSES: dict[str, str] = {label.lower(): status for status, label in LABELS.it
 ALL_STATUSES: dict[str, str] = {
     **STATUSES,
     "missing-code": WITHOUT_CODE,
+    "extra-attempt": EXTRA_ATTEMPT,
     "waiting-for-approval": APPROVAL,
     "counts-toward-limits": IN_FLIGHT,
     "backlog": BACKLOG,

@@ -286,6 +286,10 @@ class ArgumentMismatch(DurableError, TypeError):
     """The stored arguments of a run don't fit the signature of its function."""
 
 
+class TableMismatch(DurableError):
+    """A query of a workflow function failed because a table doesn't fit its model, as during a deploy."""
+
+
 class StepFailed(DurableError):
     """Stands in for a recorded error that cannot be rebuilt with its original type in this process."""
 

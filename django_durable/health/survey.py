@@ -27,6 +27,7 @@ from django_durable.core.states import (
     ACTIVE,
     APPROVAL,
     BACKLOG,
+    EXTRA_ATTEMPT,
     PARKED,
     UNDO_FAILED,
     UNFINISHED,
@@ -187,6 +188,7 @@ class Survey:
             *self._find_interrupted_runs(),
             *self._find_suspects(),
             *self._find_missing_code(),
+            *self._find_extra_attempts(),
             *self._find_failed_undos(),
             *self._find_quarantined_runs(),
             *self._find_violations(),
@@ -400,6 +402,14 @@ class Survey:
         text = _("The workers lack the code for some runs, or their code doesn't fit.")
         todo = _("deploy the right code, or cancel the runs.")
         yield Problem(Cause.NO_CODE, self._escalate(Severity.STUCK, oldest), text, todo, count, WITHOUT_CODE)
+
+    def _find_extra_attempts(self) -> Iterator[Problem]:
+        if (count := self.counts[EXTRA_ATTEMPT]).number:
+            text = _(
+                "Steps have failed because a table doesn't fit its model or the database's disk is full."
+            )
+            todo = _("finish the deploy or free some space, or else their runs will be undone.")
+            yield Problem(EXTRA_ATTEMPT, Severity.STUCK, text, todo, count, EXTRA_ATTEMPT)
 
     def _find_failed_undos(self) -> Iterator[Problem]:
         if count := self.counts[UNDO_FAILED].number:

@@ -225,8 +225,10 @@ class RunPage:
     def build_context(self) -> dict[str, Any]:
         run, request, may_see = self.run, self.request, self.may_see_payloads
         problems = list(self._list_problems())
-        # Omit the reasons about retries, because the failure notices describe those in more detail.
-        reasons = [reason for reason in self.reasons if not (problems and reason.cause == Cause.RETRY)]
+        # Omit the reasons about ordinary retries, because the failure notices describe those in more detail.
+        reasons = [
+            each for each in self.reasons if each.needs_you or not (problems and each.cause == Cause.RETRY)
+        ]
         values = PublishedValues(run, self.using, with_payloads=may_see)
         unread = values.read_pending()
         steps = self._build_step_page()

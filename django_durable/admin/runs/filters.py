@@ -22,6 +22,7 @@ from django_durable.core.states import (
     ACTIVE,
     APPROVAL,
     BACKLOG,
+    EXTRA_ATTEMPT,
     IN_FLIGHT,
     PARKED,
     RETRYING,
@@ -55,6 +56,7 @@ STATUS_NAMES: dict[str, Any] = {
     **{status.value: word for status, word in WORDS.items()},
     **LABELS,
     APPROVAL: gettext_lazy("Waiting for approval"),
+    EXTRA_ATTEMPT: gettext_lazy("Extra attempt"),
     IN_FLIGHT: gettext_lazy("Counts toward limits"),
     BACKLOG: gettext_lazy("Backlog"),
     UNFINISHED: gettext_lazy("Unfinished"),
@@ -62,6 +64,7 @@ STATUS_NAMES: dict[str, Any] = {
 # The stored statuses that each derived status, such as "retrying", can correspond to.
 STATUSES_OF_LABELS = {
     RETRYING: {Status.DELAYED, Status.PENDING, Status.WAITING},
+    EXTRA_ATTEMPT: {Status.PENDING, Status.WAITING},
     TIMED_OUT: {Status.CANCELLED},
     WITHOUT_CODE: {Status.DELAYED},
     UNDO_FAILED: {Status.ERROR, Status.CANCELLED, PARKED},

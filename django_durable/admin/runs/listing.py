@@ -15,7 +15,7 @@ from django_durable.admin.base import ReadOnlyAdmin, may
 from django_durable.admin.display import Links, render_name, short, with_query
 from django_durable.admin.runs.pagination import BoundedPaginator
 from django_durable.admin.runs.sidebar import RUN_FILTERS
-from django_durable.core.states import RETRYING, SOURCES, find_status
+from django_durable.core.states import EXTRA_ATTEMPT, RETRYING, SOURCES, find_status
 from django_durable.models import WorkflowStatus
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ def _applies_to_list(command: RunCommand, status: str) -> bool:
     from django_durable.admin.runs.filters import STATUSES_OF_LABELS
 
     if command.name == "retry_now":
-        return status == RETRYING
+        return status in (RETRYING, EXTRA_ATTEMPT)
     if command.name == "start_now" and status == RETRYING:
         return False  # "Retry now" covers these runs too.
     return not status or not SOURCES[command.verb].isdisjoint(STATUSES_OF_LABELS.get(status, [status]))

@@ -24,6 +24,7 @@ from django_durable.claims.usage import UsageCounter
 from django_durable.conf import settings
 from django_durable.core.durations import in_whole_units
 from django_durable.core.record_names import BATCH_POSITION
+from django_durable.core.retry import PassingProblem
 from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp, aware, text_array
@@ -157,10 +158,22 @@ def why_retrying(run: WorkflowStatus, record: str | None) -> Reason:
     until = datetime.fromtimestamp(state.get("until", 0), UTC)
     next_attempt = until if until > aware(run.clock) else None
     if attempt:
-        return _explain_retry(failed, attempt, most, errors[-1], next_attempt)
+        retry = _explain_retry(failed, attempt, most, errors[-1], next_attempt)
+        problem = state.get("why")
+        return _explain_extra_attempt(retry, problem) if problem and next_attempt else retry
     text = _("Step %(step)s has snoozed until %(time)s.") if next_attempt else _("Step %(step)s has snoozed.")
     words = {"step": state["step"], "time": next_attempt and format_time(next_attempt)}
     return Reason(cause=Cause.SLEEPING, text=text % words, until=next_attempt)
+
+
+def _explain_extra_attempt(retry: Reason, problem: str) -> Reason:
+    if problem == PassingProblem.FULL_DISK:
+        text = _("The database's disk was full, so the step gets an extra attempt.")
+        todo = _("free some space, or else steps will be undone.")
+    else:
+        text = _("A table didn't fit its model, so the step gets an extra attempt.")
+        todo = _("migrate and replace the old workers, or else steps will be undone.")
+    return replace(retry, text=f"{retry.text} {text}", todo=todo)
 
 
 def _explain_retry(
