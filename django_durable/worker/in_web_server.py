@@ -14,6 +14,7 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 
+from django_durable import discovery
 from django_durable.database.reuse import close_all
 from django_durable.worker.options import parse_keywords
 from django_durable.worker.signals import StopRequests
@@ -54,12 +55,15 @@ class BackgroundWorker:
     def start(self) -> None:
         """Start the worker, unless it is already running, and return immediately."""
         # These import the models.
+        from django_durable.worker.package import load_package
         from django_durable.worker.startup import wait_until_prepared
         from django_durable.worker.worker import Worker, check_gevent
 
         if self._thread is not None and self._thread.is_alive():
             return
         check_gevent()
+        discovery.import_all()
+        load_package()
         self._requests = StopRequests()
         if self.options.max_memory is not None:
             logger.warning(NO_MEMORY_LIMIT, extra={"event": "no_memory_limit"})

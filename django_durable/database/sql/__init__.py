@@ -71,6 +71,16 @@ def load_schema(name: str) -> str:
     return _without_header(files("django_durable.migrations") / "sql" / f"{name}.sql").strip()
 
 
+def load_all() -> None:
+    """Read all the SQL that can be asked for later, so that its files are no longer needed."""
+    for name in statements():
+        load(name)
+        load_planner(name)
+    for path in (files("django_durable.migrations") / "sql").iterdir():
+        if path.name.endswith(".sql"):
+            load_schema(path.name.removesuffix(".sql"))
+
+
 def _filled(text: str) -> str:
     return _FRAGMENT.sub(lambda found: load_fragment(found[1]).replace("{{}}", found[2]), text)
 

@@ -18,6 +18,7 @@ from uuid import UUID
 from django.db import Error
 
 from django_durable.conf import settings
+from django_durable.core.log_handlers import send_robust
 from django_durable.core.states import PARKED
 from django_durable.database import statements
 from django_durable.database.errors import ErrorKind, classify_error
@@ -139,7 +140,7 @@ class Recovery:
                     break
                 done.is_cut_short = time.monotonic() > until
         for executor in done.executors:
-            executor_lost.send_robust(Executor, executor=executor, successor=None)
+            send_robust(executor_lost, Executor, executor=executor, successor=None)
         if done.left:
             self._end_frozen_sessions(done.left)
             report_lock("The recovery of a run", None, self.using)

@@ -18,6 +18,7 @@ from typing import Any, TypeVar, TypeVarTuple
 from asgiref.sync import async_to_sync
 
 from django_durable import compat
+from django_durable.core.log_handlers import print_failure
 from django_durable.workflows.replay.branches import OrderedFuture
 from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.replay.timers import describe_site
@@ -62,6 +63,12 @@ class WorkflowLoop(compat.PolicyIndependentLoop):
         """Make `serve()` return. Call this only on the loop."""
         self._has_ended = True
         self.stop()
+
+    def call_exception_handler(self, context: dict[str, Any]) -> None:
+        try:
+            super().call_exception_handler(context)
+        except Exception:  # asyncio guards everything but its own logging, and this would stop the loop.
+            print_failure(f"{context.get('message')}")
 
     def create_task(self, coro: Work, **options: Any) -> Any:
         # A task is identified before any factory sees it, because libraries such as Sentry install their own.

@@ -1,0 +1,35 @@
+"""Loads the package when a worker starts, so that an upgrade of its files can't mix two releases."""
+
+from __future__ import annotations
+
+import pkgutil
+import sys
+from importlib import import_module
+
+from django_durable.database import sql
+from django_durable.runs.tasks import uses_tasks
+
+# These need another library, or do something when they are imported.
+OPTIONAL_PARTS = frozenset(
+    f"django_durable.{name}"
+    for name in (
+        *("admin", "agents", "contrib.celery", "contrib.embedded", "metrics", "tasks", "templatetags"),
+        *("tenants", "testing", "testing.plugin", "tracing", "views"),
+    )
+)
+
+
+def load_package() -> None:
+    """Read the package's SQL and modules, except for the optional parts that the project hasn't imported."""
+    if uses_tasks():
+        import_module("django_durable.tasks")
+    _import_with_submodules("django_durable")
+    sql.load_all()
+
+
+def _import_with_submodules(name: str) -> None:
+    if name.endswith(".migrations") or (name in OPTIONAL_PARTS and name not in sys.modules):
+        return
+    module = import_module(name)
+    for submodule in pkgutil.iter_modules(vars(module).get("__path__", []), prefix=f"{name}."):
+        _import_with_submodules(submodule.name)
