@@ -193,6 +193,11 @@ async def async_switch():
     await switch.acall()
 
 @workflow
+def reads(keeps_tenant):
+    for _ in range(2):
+        async_to_sync(Note.objects.acount)() if keeps_tenant else asyncio.run(Note.objects.acount())
+
+@workflow
 def backend():
     plain()
     return connection.connection.info.backend_pid
@@ -265,6 +270,17 @@ with schema_context({first!r}):
 report(run.result(timeout=0))
 """
     assert run(shop, source) == [first, first, first, second]
+
+
+def test_a_run_that_loses_its_tenant_under_asyncio_run_gets_one_warning(shop):
+    source = """
+for schema, keeps_tenant in [("red", False), ("blue", True), ("public", False)]:
+    with schema_context(schema):
+        reads.using(id=f"reads-{schema}").enqueue(keeps_tenant)
+worker()
+"""
+    (warning,) = [line for line in shop.python(PRELUDE + source).splitlines() if "async_to_sync()" in line]
+    assert "reads-red" in warning
 
 
 def test_deleting_a_row_cancels_only_the_runs_of_its_tenant(shop):
