@@ -76,6 +76,22 @@ def test_a_crashed_server_recovers_although_another_program_has_its_process_id(p
         assert bystander.poll() is None
 
 
+def test_searches_know_the_letters_and_punctuation_of_unicode(project):
+    project.sql("CREATE EXTENSION pg_trgm")
+    conditions = [
+        "to_tsvector('She said “hello”') @@ plainto_tsquery('hello')",
+        "similarity('София', 'София') = 1",
+        "upper('é') = 'É' AND 'É' ILIKE 'é' AND 'É' ~* 'é'",
+        "'Z' < 'a'",
+    ]
+    assert project.sql(f"SELECT {', '.join(conditions)}") == "t|t|t|t"
+
+
+def test_a_machine_without_the_unicode_locale_gets_a_server_too(project):
+    project.configure("from django_durable.contrib.embedded import server; server.UNICODE_LOCALE = 'missing'")
+    assert project.sql("SELECT upper('é') = 'É'") == "t"
+
+
 def test_the_first_start_can_be_killed(project):
     first = project.start("migrate")
     first.until(lambda: list(project.folder.glob(".devdb/*/PG_VERSION")))
