@@ -119,7 +119,9 @@ class Payload(NamedTuple):
         return legible(excerpt(text, PAYLOAD_CHARACTERS))
 
     def _truncate(self) -> str:
-        if redacts() or holds_message(self.beginning):
+        if holds_message(self.beginning):  # Its arguments may be hidden, as with Celery's `argsrepr`.
+            return _("The task's message is too long to show here.")
+        if redacts():
             return _("Hidden: %(count)s characters are too many to be redacted on this page.") % {
                 "count": f"{self.size:,}"
             }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import pickle
+import re
 from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
@@ -374,6 +375,17 @@ def test_the_admin_shows_arguments_attempts_and_errors(admin_client):
     page = admin_client.get(f"/admin/durable/workflowstatus/{result.id}/change/").text
     for text in ("flaky", "{&quot;failures&quot;: 1}", "attempt", "ConnectionError: no route"):
         assert text in page
+
+
+def test_the_admin_numbers_the_attempts_consecutively(admin_client):
+    result = flaky.delay(failures=2)
+    for _ in range(3):
+        drain()
+        shift(60)
+    page = admin_client.get(f"/admin/durable/workflowstatus/{result.id}/change/").text
+    assert re.findall(r'durable-number">(\d+)', page) == ["1", "2", "3"]
+    assert "redacted" not in page
+    assert "envelope" not in page
 
 
 def test_the_admin_speaks_of_a_task_even_if_it_is_not_registered(app, admin_client):

@@ -71,6 +71,7 @@ class StepRow:
     begin: datetime
     end: datetime | None
     last_number: int | None = None
+    attempt_number: int | None = None  # shown instead of the step number for a task of an adapter
     name: str = ""  # the recorded name, or the id of a child
     detail: str = ""  # shown beside the title
     url: str = ""
@@ -227,6 +228,8 @@ class Steps:
             is_in_progress=call.end is None and self.run.completed_at is None,
             is_copied=self.history.is_copied(call),
         )
+        if row.kind == "step" and is_adapter_task(self.run):
+            row.attempt_number = call.number // 2 + 1  # Each retry takes a number for its delay.
         # The run may have been retried since its records were read, and then a payload is missing.
         if call.record and call.record.step in payloads:
             self._add_outcome(row, call, payloads[call.record.step])
