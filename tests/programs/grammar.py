@@ -19,7 +19,8 @@ CHILDREN = ("call", "await_later", "detach", "gather_children", "gather_child_ou
 BLOCKS = ("sequence", "loop", "keyed", *HANDLERS, *CLEANUPS, *CHILDREN)
 CONCURRENT = ("gather", "gather_outcomes", "group", "await_each")
 ASYNC_BLOCKS = ("timeout", "wait_for", "expired_timeout", *CONCURRENT)
-WAITING = (*WAITS, *CHILDREN, "retrying_step", "timely_message", "timely_child", "expired_timeout")
+RETRYING_STEPS = ("retrying_step", "undoable_step")
+WAITING = (*WAITS, *CHILDREN, *RETRYING_STEPS, "timely_message", "timely_child", "expired_timeout")
 WITH_ONE_PART = ("loop", "keyed", "try", "call", "detach", "timeout", "wait_for", "expired_timeout")
 WITH_TWO_PARTS = ("fallback", "await_later", *CLEANUPS)
 

@@ -9,6 +9,7 @@ from contextvars import Context
 from typing import NamedTuple
 
 from django.test import override_settings
+from psycopg.errors import UndefinedTable
 
 import django_durable
 from django_durable import continue_as_new, keyed, step, workflow, workflow_id
@@ -119,6 +120,8 @@ def undo(path, node):
 @step(undo=undo)
 async def undoable_step(path, node, *, idempotency_key):
     await asyncio.sleep(begin(node, path, idempotency_key))
+    if node["id"] % 3 == 0 and get_world(path).is_first("needs an extra attempt", path):
+        raise UndefinedTable(f'relation "{Ledger._meta.db_table}" does not exist')
     return finish(node, path)
 
 
