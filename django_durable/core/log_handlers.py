@@ -12,7 +12,16 @@ from django.conf import settings
 from django.dispatch import Signal
 from django.utils.log import AdminEmailHandler, RequireDebugFalse, RequireDebugTrue
 
+from django_durable import compat
+
 LONGEST_WRITE = 0.2  # seconds
+
+
+def enable_loggers() -> None:
+    """Reverse what `disable_existing_loggers` has done, if the package was imported before it applied."""
+    for logger in compat.get_loggers():
+        if logger.name.partition(".")[0] == "django_durable":
+            logger.disabled = False
 
 
 def list_handlers(logger: logging.Logger) -> list[logging.Handler]:

@@ -6,6 +6,7 @@ import pkgutil
 import sys
 from importlib import import_module
 
+from django_durable import discovery
 from django_durable.database import sql
 from django_durable.runs.tasks import uses_tasks
 
@@ -21,6 +22,7 @@ OPTIONAL_PARTS = frozenset(
 
 def load_package() -> None:
     """Read the package's SQL and modules, except for the optional parts that the project hasn't imported."""
+    discovery.import_all()
     if uses_tasks():
         import_module("django_durable.tasks")
     _import_with_submodules("django_durable")

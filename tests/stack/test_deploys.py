@@ -155,9 +155,14 @@ def count_failures():
 """
 
 
-@pytest.mark.parametrize(
-    "arguments", [["-m", "django", "run_queues"], ["-c", IN_WEB_SERVER]], ids=["own", "web"]
-)
+WORKERS = {
+    "command": ["-m", "django", "run_queues"],
+    "preload": ["-m", "django", "run_queues", "--preload"],
+    "web server": ["-c", IN_WEB_SERVER],
+}
+
+
+@pytest.mark.parametrize("arguments", WORKERS.values(), ids=WORKERS)
 def test_a_running_worker_does_not_need_the_packages_files(shop, arguments):
     add_celery(shop)
     shop.write("settings.py", 'TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}')

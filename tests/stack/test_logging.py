@@ -128,6 +128,15 @@ def test_disable_existing_loggers_does_not_silence_the_worker(project):
     project.write("settings.py", 'LOGGING["formatters"] = {"json": {"()": "django_durable.logs.JSONLines"}}')
     add_celery(project).manage("migrate")
     assert "Started worker" in project.manage("run_queues", "--burst")
+    assert "Started worker" in project.python("""
+        from django.core.asgi import get_asgi_application
+        from django_durable import BackgroundWorker
+
+        get_asgi_application()
+        worker = BackgroundWorker()
+        worker.start()
+        worker.stop()
+    """)
 
 
 def test_a_worker_warns_if_it_would_wait_for_emails(project):
