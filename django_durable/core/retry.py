@@ -50,6 +50,7 @@ class Retry(Exception):
 
 
 Retry.__module__ = "django_durable.tasks.attempts"  # Stored errors use this path, so it must never change.
+EXTRA_DELAYS = (60.0, 600.0, 6000.0)  # There are few, because each attempt repeats the step's effects.
 
 
 class PassingProblem(StrEnum):

@@ -9,11 +9,13 @@ import pytest
 from asgiref.sync import async_to_sync
 from django.contrib.auth.models import Group, Permission
 from django.db import IntegrityError, connection
+from django.test import override_settings
 from django.urls import reverse
 
-from django_durable import Status, control, health, in_batches, step, workflow
+from django_durable import Status, control, health, in_batches, retrieve, step, workflow
 from django_durable.exceptions import TooManyBranches
 from django_durable.models import Queue
+from django_durable.tasks import task
 from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.run_page import page
@@ -21,6 +23,7 @@ from tests.support.waiting import until
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 effects = []
+TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 
 ADDED_COLUMN = ("ALTER TABLE auth_group ADD is_new bool NOT NULL", "ALTER TABLE auth_group DROP is_new")
 RENAMED_COLUMN = (
@@ -127,6 +130,14 @@ async def ship_in_tasks():
     await asyncio.gather(ship_async(), asyncio.sleep(0))
 
 
+with override_settings(TASKS=TASKS):
+
+    @task
+    def notify():
+        effects.append("email")
+        ship()
+
+
 def order(action):
     @workflow(name="shop.order")
     def fulfil():
@@ -199,6 +210,7 @@ def test_the_run_is_undone_after_three_extra_attempts(worker, database):
     for attempts, minutes in enumerate([1, 10, 100], start=1):
         wait_for_extra_attempt(attempts)
         (row,) = control.list_workflows(status="extra-attempt")
+        assert f"{attempts} of 3" in str(control.why_waiting(run)[0])
         assert (row.wake_at - row.updated_at).total_seconds() == pytest.approx(60 * minutes, abs=20)
         control.set_delay(run, delay=0)
     until(lambda: "refund" in effects)
@@ -257,6 +269,21 @@ def test_a_cleanup_gets_no_extra_attempt_for_the_error_that_it_handles(worker, d
 
     database.change(ADDED_COLUMN)
     assert order(ship_or_clean_up).result(timeout=30) is None
+
+
+def test_a_step_whose_key_is_none_is_not_repeated(worker, database):
+    database.change(ADDED_COLUMN)
+    order(lambda: ship_with_key(idempotency_key=None))
+    until(lambda: "refund" in effects)
+    assert effects == ["charge", "attempt", "refund"]
+
+
+def test_a_task_is_not_repeated_for_the_undos_of_its_parent(settings, worker, database):
+    settings.TASKS = TASKS
+    database.change(ADDED_COLUMN)
+    order(lambda: retrieve(notify.enqueue().id).result())
+    until(lambda: "refund" in effects)
+    assert effects == ["charge", "email", "attempt", "refund"]
 
 
 def test_a_run_without_undos_fails_at_once(worker, database):

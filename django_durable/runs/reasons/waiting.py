@@ -24,7 +24,7 @@ from django_durable.claims.usage import UsageCounter
 from django_durable.conf import settings
 from django_durable.core.durations import in_whole_units
 from django_durable.core.record_names import BATCH_POSITION
-from django_durable.core.retry import PassingProblem
+from django_durable.core.retry import EXTRA_DELAYS, PassingProblem
 from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp, aware, text_array
@@ -159,20 +159,22 @@ def why_retrying(run: WorkflowStatus, record: str | None) -> Reason:
     next_attempt = until if until > aware(run.clock) else None
     if attempt:
         retry = _explain_retry(failed, attempt, most, errors[-1], next_attempt)
-        problem = state.get("why")
-        return _explain_extra_attempt(retry, problem) if problem and next_attempt else retry
+        if state.get("why") and next_attempt:
+            return _explain_extra_attempt(retry, state["why"], state["extra_attempts"])
+        return retry
     text = _("Step %(step)s has snoozed until %(time)s.") if next_attempt else _("Step %(step)s has snoozed.")
     words = {"step": state["step"], "time": next_attempt and format_time(next_attempt)}
     return Reason(cause=Cause.SLEEPING, text=text % words, until=next_attempt)
 
 
-def _explain_extra_attempt(retry: Reason, problem: str) -> Reason:
+def _explain_extra_attempt(retry: Reason, problem: str, number: int) -> Reason:
     if problem == PassingProblem.FULL_DISK:
-        text = _("The database's disk was full, so the step gets an extra attempt.")
+        text = _("The database's disk was full, so the step gets extra attempt %(number)s of %(most)s.")
         todo = _("free some space, or else steps will be undone.")
     else:
-        text = _("A table didn't fit its model, so the step gets an extra attempt.")
+        text = _("A table didn't fit its model, so the step gets extra attempt %(number)s of %(most)s.")
         todo = _("migrate and replace the old workers, or else steps will be undone.")
+    text %= {"number": number, "most": len(EXTRA_DELAYS)}
     return replace(retry, text=f"{retry.text} {text}", todo=todo)
 
 
