@@ -6,6 +6,8 @@ import pkgutil
 import sys
 from importlib import import_module
 
+from django.apps import apps
+
 from django_durable import discovery
 from django_durable.database import sql
 from django_durable.runs.tasks import uses_tasks
@@ -14,7 +16,7 @@ from django_durable.runs.tasks import uses_tasks
 OPTIONAL_PARTS = frozenset(
     f"django_durable.{name}"
     for name in (
-        *("admin", "agents", "contrib.celery", "contrib.embedded", "metrics", "tasks", "templatetags"),
+        *("admin", "agents", "contrib.embedded", "metrics", "tasks", "templatetags"),
         *("tenants", "testing", "testing.plugin", "tracing", "views"),
     )
 )
@@ -29,8 +31,16 @@ def load_package() -> None:
     sql.load_all()
 
 
+def _is_needed(name: str) -> bool:
+    if name == "django_durable.contrib.celery":  # Without their app, its models would be added to ours.
+        return apps.is_installed(name)
+    if name in OPTIONAL_PARTS:
+        return name in sys.modules
+    return not name.endswith(".migrations")
+
+
 def _import_with_submodules(name: str) -> None:
-    if name.endswith(".migrations") or (name in OPTIONAL_PARTS and name not in sys.modules):
+    if not _is_needed(name):
         return
     module = import_module(name)
     for submodule in pkgutil.iter_modules(vars(module).get("__path__", []), prefix=f"{name}."):
