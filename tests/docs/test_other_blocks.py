@@ -34,6 +34,7 @@ TESTED = {
         "docs/developing/testing.md",
         "docs/installing.md",
         "docs/integrating/celery.md",
+        "docs/production/deploying.md",
         "docs/production/monitoring.md",
         "docs/quickstart.md",
     },

@@ -16,7 +16,7 @@ from django_durable import Status, control, enqueue_by_name, workflow
 from django_durable.admin.runs import bulk
 from django_durable.core.states import ALL_STATUSES
 from django_durable.exceptions import InvalidOption
-from django_durable.models import WorkflowStatus
+from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.testing import drain
 from tests.admin.runs import PARKED, altered, back_off, claim, run_in
@@ -91,6 +91,9 @@ def test_every_name_of_a_status_selects_the_same_runs(select):
     for status in Status:
         run_in(status, id=status.value, topic="news")
     run_in(Status.WAITING, does=back_off)
+    run_in(Status.WAITING, id="extra", does=back_off)  # Only a worker would grant the extra attempt.
+    records = StepOutput.objects.filter(workflow_id="extra", step__lt=0)
+    records.update(output=records.get().output.replace('"why": null', '"why": "full_disk"'))
     run_in(Status.WAITING, id="asks", topic="approval 1")
     altered(run_in(Status.CANCELLED), deadline=PAST)
     altered(run_in(Status.ERROR), name=UNDO_WORKFLOW)
@@ -98,6 +101,7 @@ def test_every_name_of_a_status_selects_the_same_runs(select):
     found = {name: select({"status": name}, f"--status '{name}'", status=name) for name in names}
     assert [name for name, ids in found.items() if not ids] == []
     assert found["parked"] == found["quarantined"] == {PARKED}
+    assert found["extra-attempt"] == {"extra"}
     assert found["waiting-for-approval"] == {"asks"}
     assert {"PENDING", "WAITING"} <= found["counts-toward-limits"]
 

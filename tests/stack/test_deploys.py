@@ -6,6 +6,7 @@ import shutil
 
 import pytest
 
+from tests.docs.blocks import blocks
 from tests.stack.processes import REPOSITORY
 from tests.support.projects import add_celery
 
@@ -134,6 +135,26 @@ def test_every_order_is_shipped_and_none_is_refunded(shop, change, first):
     """)
     assert shipped.split() == ORDERS
     assert_only_charged(shop)
+
+
+def test_old_and_new_code_both_work_after_the_manuals_compatible_migrations(project):
+    field, removal = blocks("py", "docs/production/deploying.md")
+    model = "from django.db import models\nclass Order(models.Model):\n    "
+    fax = "fax = models.TextField()"
+    file = project.folder / "app/models.py"
+    for name, fields in [("initial", fax), ("add", f"{fax}; {field}")]:
+        file.write_text(model + fields)
+        project.manage("makemigrations", "app", f"--name={name}")
+    project.write(
+        "app/migrations/0003_remove.py",
+        f"from django.db import migrations, models\n{removal}\nclass Migration(migrations.Migration):\n"
+        "    dependencies = [('app', '0002_add')]\n    operations = operations",
+    )
+    project.manage("migrate")
+    for fields in (fax, field):
+        file.write_text(model + fields)
+        project.python("from app.models import Order; Order.objects.create().refresh_from_db()")
+    assert "No changes" in project.manage("makemigrations", "--check", "app")
 
 
 IN_WEB_SERVER = """
