@@ -271,9 +271,10 @@ def test_a_cleanup_gets_no_extra_attempt_for_the_error_that_it_handles(worker, d
     assert order(ship_or_clean_up).result(timeout=30) is None
 
 
-def test_a_step_whose_key_is_none_is_not_repeated(worker, database):
+@pytest.mark.parametrize(("args", "kwargs"), [([None], {}), ([""], {}), ([], {"idempotency_key": None})])
+def test_a_step_whose_key_is_empty_is_not_repeated(worker, database, args, kwargs):
     database.change(ADDED_COLUMN)
-    order(lambda: ship_with_key(idempotency_key=None))
+    order(lambda: ship_with_key(*args, **kwargs))
     until(lambda: "refund" in effects)
     assert effects == ["charge", "attempt", "refund"]
 
@@ -348,13 +349,63 @@ def test_a_pause_holds_the_extra_attempt(worker, database):
     run.result(timeout=30)
 
 
+def test_a_run_that_has_reacted_to_its_failed_query_is_not_delayed(worker, database):
+    mark = as_step(lambda state: effects.append(state))
+
+    def ship_or_mark_failed():
+        try:
+            Group.objects.first()
+        except Exception:
+            mark("failed")
+            raise
+        mark("shipped")
+
+    database.change(RENAMED_COLUMN)
+    order(ship_or_mark_failed)
+    until(lambda: "refund" in effects)
+    assert effects == ["charge", "failed", "refund"]
+
+
+def test_an_async_functions_own_query_delays_the_run(worker, database):
+    @workflow(name="shop.order")
+    async def fulfil():
+        await charge.acall()
+        await Group.objects.afirst()
+
+    database.change(RENAMED_COLUMN)
+    run = fulfil.enqueue()
+    until(lambda: any(reason.error == "TableMismatch" for reason in control.why_waiting(run)))
+
+
+def query_as_fallback():
+    try:
+        Permission.objects.get(pk=0)
+    except Permission.DoesNotExist:
+        Group.objects.first()
+
+
+@step(atomic=True)
+def count_groups(groups):
+    groups.count()
+
+
+def select_batches():
+    in_batches(Group.objects.filter(name="none"), count_groups)
+
+
 def confuse_the_engine():
     if "fixed" not in effects:
         raise TooManyBranches("order", 2)
 
 
 @pytest.mark.parametrize(
-    ("action", "error"), [(Group.objects.first, "TableMismatch"), (confuse_the_engine, "TooManyBranches")]
+    ("action", "error"),
+    [
+        (Group.objects.first, "TableMismatch"),
+        (query_as_fallback, "TableMismatch"),
+        (select_batches, "TableMismatch"),
+        (confuse_the_engine, "TooManyBranches"),
+    ],
 )
 def test_the_workflow_functions_own_error_delays_the_run(worker, database, action, error):
     database.change(RENAMED_COLUMN)

@@ -11,11 +11,12 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from django.db import connections
+from django.db import DatabaseError, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
 
 from django_durable import compat
+from django_durable.database.unfit_tables import is_table_unfit
 from django_durable.workflows.instances.tracking import note_statement
 from django_durable.workflows.runtime.context import current_workflow
 from django_durable.workflows.runtime.guards import check_query
@@ -44,4 +45,9 @@ def _observe_query(execute: Callable[..., Any], sql: Any, params: Any, many: boo
             note_statement(sql, params)
         return execute(sql, params, many, details)
     context.journal.await_children()
-    return check_query(context, partial(execute, sql, params, many, details), sql, details["cursor"])
+    try:
+        return check_query(context, partial(execute, sql, params, many, details), sql, details["cursor"])
+    except DatabaseError as error:
+        if context.calls_before_unfit_table is None and is_table_unfit(error):
+            context.calls_before_unfit_table = context.journal.calls
+        raise
