@@ -14,7 +14,6 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 
-from django_durable.core.log_handlers import enable_loggers
 from django_durable.database.reuse import close_all
 from django_durable.worker.options import parse_keywords
 from django_durable.worker.signals import StopRequests
@@ -63,8 +62,6 @@ class BackgroundWorker:
             return
         check_gevent()
         load_package()
-        if logging.getLogger("django_durable").disabled:  # get_asgi_application() has applied LOGGING again.
-            enable_loggers()
         self._requests = StopRequests()
         if self.options.max_memory is not None:
             logger.warning(NO_MEMORY_LIMIT, extra={"event": "no_memory_limit"})

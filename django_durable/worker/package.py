@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import logging
 import pkgutil
 import sys
+from contextlib import suppress
 from importlib import import_module
 
 from django.apps import apps
 
 from django_durable import discovery
+from django_durable.core.log_handlers import enable_loggers
 from django_durable.database import sql
 from django_durable.runs.tasks import uses_tasks
 
@@ -26,9 +29,12 @@ def load_package() -> None:
     """Read the package's SQL and modules, except for the optional parts that the project hasn't imported."""
     discovery.import_all()
     if uses_tasks():
-        import_module("django_durable.tasks")
+        with suppress(ImportError):  # TASKS may be for an older django-tasks, or for something else.
+            import_module("django_durable.tasks")
     _import_with_submodules("django_durable")
     sql.load_all()
+    if logging.getLogger("django_durable").disabled:  # A second django.setup() has applied LOGGING again.
+        enable_loggers()
 
 
 def _is_needed(name: str) -> bool:

@@ -137,6 +137,8 @@ def test_disable_existing_loggers_does_not_silence_the_worker(project):
         worker.start()
         worker.stop()
     """)
+    project.write("app/workflows.py", "import django; django.setup()")
+    assert "Started worker" in project.manage("run_queues", "--burst")
 
 
 def test_a_worker_warns_if_it_would_wait_for_emails(project):
