@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import sys
+import threading
 import traceback
 from contextlib import suppress
 from typing import Any
@@ -13,8 +14,6 @@ from django.dispatch import Signal
 from django.utils.log import AdminEmailHandler, RequireDebugFalse, RequireDebugTrue
 
 from django_durable import compat
-
-LONGEST_WRITE = 0.2  # seconds
 
 
 def enable_loggers() -> None:
@@ -45,14 +44,27 @@ def waits_for_mail(logger: logging.Logger) -> bool:
     return False
 
 
-def is_blocked(logger: logging.Logger) -> bool:
-    """Return whether a write to one of the logger's streams doesn't end, as when nothing reads a pipe."""
-    for handler in list_handlers(logger):
-        if isinstance(handler, logging.StreamHandler) and handler.lock is not None:
-            if not handler.lock.acquire(timeout=LONGEST_WRITE):
-                return True
-            handler.lock.release()
-    return False
+class LogProbe:
+    """Detects a write to the log that doesn't end, as when nothing reads a pipe."""
+
+    def __init__(self, logger: logging.Logger) -> None:
+        self._logger = logger
+        self._waiter: threading.Thread | None = None
+
+    def is_blocked(self) -> bool:
+        """Return whether a line that was logged at the previous call would still be waiting for its turn."""
+        if self._waiter is not None and self._waiter.is_alive():
+            return True
+        self._waiter = threading.Thread(target=self._wait_for_handlers, name="durable-log-probe", daemon=True)
+        with suppress(RuntimeError):  # The system has refused another thread. The next call tries again.
+            self._waiter.start()
+        return False
+
+    def _wait_for_handlers(self) -> None:
+        for handler in list_handlers(self._logger):
+            if not isinstance(handler, AdminEmailHandler):  # A restart wouldn't help a slow mail server.
+                handler.acquire()
+                handler.release()
 
 
 def print_failure(message: str) -> None:

@@ -30,6 +30,10 @@ def write(text):
     while "please block" in text and not os.path.exists("is_read"):
         time.sleep(0.05)
 
+class Blocking(logging.Handler):
+    def emit(self, record):
+        write(record.getMessage())
+
 def blocking():
     return logging.StreamHandler(types.SimpleNamespace(write=write))
 """
@@ -104,8 +108,9 @@ def test_a_handler_that_raises_ends_no_thread_and_fails_no_run(project, level):
     assert "Exception in thread" not in worker.output
 
 
-def test_a_worker_fails_its_probe_while_its_log_is_blocked(project):
-    add_handler(project, "handlers.blocking")
+@pytest.mark.parametrize("handler", ["handlers.blocking", "handlers.Blocking"])
+def test_a_worker_fails_its_probe_while_its_log_is_blocked(project, handler):
+    add_handler(project, handler)
     alive = project.folder / "alive"
     worker = project.worker("--heartbeat-file=alive").says("has registered")
     worker.until(alive.exists)
