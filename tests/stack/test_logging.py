@@ -53,9 +53,13 @@ def bill(order):
 def render():
     read_total({})
 
+@step(isolated=True, max_attempts=2, interval=0.01)
+def render_with_retries():
+    read_total({})
+
 @workflow
-def report():
-    render()
+def report(retries=False):
+    render_with_retries() if retries else render()
 
 @step
 async def use_faulty_library():
@@ -159,7 +163,7 @@ def test_a_worker_warns_if_it_would_wait_for_emails(project):
     assert not warns()
 
 
-@pytest.mark.parametrize("call", ["report.enqueue()", "total.delay()"])
+@pytest.mark.parametrize("call", ["report.enqueue()", "report.enqueue(True)", "total.delay()"])
 def test_an_error_from_another_process_shows_the_projects_frames(project, call):
     add_celery(project).manage("migrate")
     project.write("app/tasks.py", "from app.workflows import *\n@shared_task\ndef total(): read_total({})")
@@ -168,6 +172,7 @@ def test_an_error_from_another_process_shows_the_projects_frames(project, call):
     assert "in read_total" in project.manage("run_queues", "--burst")
     stored = project.python("""
         from django_durable.models import WorkflowStatus
-        print(WorkflowStatus.objects.get(status="ERROR").error)
+        import json
+        print(json.loads(WorkflowStatus.objects.get(status="ERROR").error)["traceback"])
     """)
     assert "in read_total" in stored
