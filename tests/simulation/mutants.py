@@ -275,7 +275,7 @@ MUTANTS = {
         ("notify",),
     ),
     "mismatch-starts-undo": Mutant(
-        in_python(faults, "_has_undos", lambda *_: False), "undone because of a deploy", ("deploy",)
+        in_python(faults, "has_undos", lambda *_: False), "undone because of a deploy", ("deploy",)
     ),
     "broken-replay-starts-undo": Mutant(
         in_python(outcome, "find_mismatch", lambda *_, **__: None), "undone because of a deploy", ("deploy",)
