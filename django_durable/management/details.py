@@ -55,7 +55,12 @@ MAX_STEPS = 50
 MILLISECOND = timedelta(milliseconds=1)
 QUEUE_COLUMNS = ("queue", "backlog", "oldest", "running", "limit", "workers", "why the first run is waiting")
 STATUS_NAMES: dict[Any, str] = {**LABELS, RETRYING: "Retrying", TIMED_OUT: "Timed out"}
-OTHER_ARGUMENTS = "Step {} got the record of a call with other arguments, so work may have been skipped."
+WARNINGS = {  # by the event in a run's activity
+    "other_arguments": (
+        "Step {} got the record of a call with other arguments, so work may have been skipped."
+    ),
+    "ended_early": "It ended without reaching step {} of its history, so work may be missing.",
+}
 MOMENTS = {"enqueued": "created_at", "started": "started_at", "ended": "completed_at"}
 
 
@@ -101,8 +106,8 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
         yield printable(f"{label}: {worker or f'{worker_id} (no longer running)'}")
     yield from _format_crashes(history)
     for entry in history.activity:
-        if entry.get("event") == "other_arguments":
-            yield printable(OTHER_ARGUMENTS.format(entry.get("step")))
+        if warning := WARNINGS.get(str(entry.get("event"))):
+            yield printable(warning.format(entry.get("step")))
     yield from _format_reasons(reasons)
     if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
         yield f"progress: {percent} %"

@@ -68,6 +68,9 @@ EVENTS = {
     "other_arguments": gettext_lazy(
         "Step %(step)s got the record of a call with other arguments, so work may have been skipped"
     ),
+    "ended_early": gettext_lazy(
+        "Ended without reaching step %(step)s of its history, so work may be missing"
+    ),
 }
 
 

@@ -398,12 +398,17 @@ def warn_about_arguments(
     is_first = warn_once(context.run, "other_arguments", message, number, call)
     if not is_first or context.stop.has_returned:
         return
-    entry = {"event": "other_arguments", "step": int(number)}
-    change = Change(context.fence, "update_activity_once", {"entry": json.dumps(entry)}, CommitCheck.NONE)
+    change = build_activity_entry(context, "other_arguments", number)
     if context.is_async and current_task() is not None:  # Don't block the event loop.
         context.branches.start_background(context.journal.commit_from_loop(change))
     else:
         context.journal.commit(change)
+
+
+def build_activity_entry(context: WorkflowContext, event: str, step: int) -> Change:
+    """Return the write that adds an event to the run's activity, unless it is already there."""
+    entry = {"event": event, "step": int(step)}
+    return Change(context.fence, "update_activity_once", {"entry": json.dumps(entry)}, CommitCheck.NONE)
 
 
 def warn_about_payload(context: WorkflowContext, number: int) -> None:
