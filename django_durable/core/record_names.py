@@ -45,6 +45,9 @@ EARLIER_CALLS = "durable.earlier_calls"  # what a retried task has set aside, un
 PATCH = "durable.patch:"  # followed by the name of the patch
 BATCH_POSITION = "durable.batches:"  # the position of in_batches(), followed by the name of its step
 
+# The key of the stream that holds a run's log lines. A project's own keys can't begin with a space.
+LOG_STREAM = " durable.log"
+
 
 def build_record_name(call: str) -> str:
     """Return the name under which a built-in call, such as `cancel` or `now`, is recorded as a step."""

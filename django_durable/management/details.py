@@ -24,6 +24,7 @@ from django_durable.inspection.history import (
     round_wait,
     to_utc,
 )
+from django_durable.inspection.log_lines import RunLog, read_log
 from django_durable.inspection.payloads import Payload, Retries, parse_retries
 from django_durable.management.arguments import format_age, format_instant
 from django_durable.management.output import (
@@ -119,6 +120,7 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
     yield from _format_payloads(run)
     retrying = _read_retries(history)
     yield from _format_steps(history, retrying)
+    yield from _format_log(read_log(run, history.using))
     for number, retries in retrying.items() if run.completed_at is None else ():
         for attempt, failure in retries.errors[:1]:
             yield ""
@@ -154,6 +156,16 @@ def _format_crashes(history: History) -> Iterator[str]:
         yield f"Lost its worker {crashes} times, and is suspected of causing these crashes."
     elif crashes := events.count("recover") + events.count("park"):
         yield f"Lost its worker {pluralize(crashes, 'time')}."
+
+
+def _format_log(log: RunLog) -> Iterator[str]:
+    if log.lines:
+        yield ""
+        yield "log (earlier lines were dropped):" if log.is_truncated else "log:"
+    for line in log.lines:
+        first, *rest = line.text.split("\n")
+        yield printable(f"  {format_instant(line.at)}  {line.level:<7}  {first}")
+        yield from (printable(f"    | {text}") for text in rest)
 
 
 def _format_reasons(reasons: Sequence[Reason], indent: str = "") -> Iterator[str]:

@@ -164,7 +164,7 @@ class StreamEntry(models.Model):
     """One value that a run has written to a stream, or the marker of the stream's end if `closes` is set.
 
     The keys of the rows that a user has selected in the admin are stored as a stream too. See
-    `admin.selections`.
+    `admin.selections`. So are the log lines of a run. See `run_logs`.
     """
 
     pk = models.CompositePrimaryKey("workflow_id", "key", "position")

@@ -24,11 +24,11 @@ from django_durable.core.header_keys import (
     RESTARTED_AT_HEADER,
     UNDO_HEADER,
 )
-from django_durable.core.record_names import GET_EVENT, RESULT
+from django_durable.core.record_names import GET_EVENT, LOG_STREAM, RESULT
 from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database.statements import aware
 from django_durable.exceptions import MalformedPayload, WorkflowNotFound
-from django_durable.models import StepOutput, Undo, WorkflowStatus
+from django_durable.models import StepOutput, StreamEntry, Undo, WorkflowStatus
 from django_durable.models.about import is_about
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
@@ -306,6 +306,8 @@ def _iter_payloads(runs: Sequence[str] | QuerySet[Any], using: str) -> Iterator[
 
 
 def _read_stored_payloads(rows: QuerySet[Any], column: str) -> Iterator[StoredPayload]:
+    if rows.model is StreamEntry:
+        rows = rows.exclude(key=LOG_STREAM)  # A run doesn't need what it has only logged.
     owner = "pk" if rows.model is WorkflowStatus else "workflow_id"
     # An undo receives the arguments of its step, and may ask for the result.
     undos = Undo.objects.filter(workflow_id=OuterRef("workflow_id"), step_name=OuterRef("name"))

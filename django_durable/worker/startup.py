@@ -17,6 +17,7 @@ from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, Operation
 from django.db.migrations import Migration
 from django.db.migrations.executor import MigrationExecutor
 
+from django_durable import run_logs
 from django_durable.database import statements
 from django_durable.database.connections import try_connecting
 from django_durable.database.errors import ErrorKind, classify_error, is_misconfigured
@@ -177,6 +178,8 @@ def count_connections(options: WorkerOptions) -> int:
         threads += DATABASE_THREADS
         processes += ASYNC_PROCESSES
     service_threads = 2 + options.maintains + options.listens  # The heartbeat and the poller always run.
+    if run_logs.has_handler():
+        service_threads += 1
     return service_threads + threads + (processes if isolated_steps else 0)
 
 

@@ -86,6 +86,14 @@ DURABLE = {
 
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 
+# The admin shows what the shop has logged during a run on that run's page.
+LOGGING = {
+    "version": 1,
+    "disable_existing_loggers": False,
+    "handlers": {"runs": {"class": "django_durable.run_logs.RunLogHandler"}},
+    "loggers": {"shop": {"handlers": ["runs"], "level": "INFO"}},
+}
+
 # The folders for the shop's emails and the demo's logs.
 FILES = Path(env.str("SHOP_FILES", str(BASE_DIR)))
 SHOP_LETTERS = FILES / ".mail"

@@ -6,6 +6,7 @@ Queries and other side effects belong in the steps, whose results are recorded.
 
 from __future__ import annotations
 
+import logging
 from datetime import datetime, timedelta
 from decimal import Decimal
 
@@ -28,6 +29,8 @@ from django_durable import (
 )
 from shop import emails, gateway, imports, warehouse
 from shop.models import CatalogueImport, Order, Product, Shipment
+
+logger = logging.getLogger(__name__)
 
 
 @workflow(name="shop.close_order", queue="orders")
@@ -86,6 +89,7 @@ def refund(order_id: int) -> None:
     payment = gateway.find_charge(Order(pk=order_id).number)
     # A run can be cancelled at any time, even between its last step and its end.
     if payment and not Shipment.objects.filter(order_id=order_id).exists():
+        logger.info("Refunding payment %s", payment.reference)
         gateway.refund(payment.order_number, payment.amount)
 
 
@@ -94,6 +98,7 @@ def charge(order_id: int, *, idempotency_key: str = "") -> str:
     """Charge the card. The provider can't join a transaction, so the key is what makes a retry safe."""
     order = Order.objects.get(pk=order_id)
     key = idempotency_key or order.number  # There is no key if the step is called outside a workflow.
+    logger.info("Charging %s for order %s", order.total, order.number)
     return gateway.charge(order.number, order.total, order.card, idempotency_key=key)
 
 

@@ -103,7 +103,7 @@ def test_the_sql_examples_run_and_grant_the_privileges_that_a_worker_needs():
 
 def test_the_sentry_setup_example_runs(monkeypatch):
     monkeypatch.delenv("SENTRY_DSN", raising=False)
-    (block,) = blocks("py", "docs/production/monitoring.md")
+    _, block = blocks("py", "docs/production/monitoring.md")  # tests/stack/test_run_logs.py takes the first
     program = block + "assert sentry_sdk.get_client().get_integration(LoggingIntegration)"
     assert subprocess.run([sys.executable, "-c", program]).returncode == 0
 

@@ -24,6 +24,7 @@ from django_durable.admin.display import (
     WORDS,
     Links,
     ReasonsOnPage,
+    TimeFormat,
     describe_follow_up,
     exact,
     length,
@@ -51,7 +52,7 @@ from django_durable.admin.runs.steps import (
     has_no_own_steps,
 )
 from django_durable.core.durations import in_words
-from django_durable.core.record_names import RECV, RETRIES, SET_EVENT, WRITE_STREAM
+from django_durable.core.record_names import LOG_STREAM, RECV, RETRIES, SET_EVENT, WRITE_STREAM
 from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.exceptions.messages import is_written_call
 from django_durable.inspection.history import (
@@ -63,6 +64,7 @@ from django_durable.inspection.history import (
     read_percent,
     to_utc,
 )
+from django_durable.inspection.log_lines import read_log
 from django_durable.inspection.payloads import Payload, format_value, parse_failure, redact_failure
 from django_durable.models import Executor, Limit, LostWorker, Message, WorkflowStatus
 from django_durable.models.history import Event, StepOutput, StreamEntry, Undo
@@ -157,6 +159,8 @@ class PublishedValues:
 
     def _select(self, model: Any, column: str, *order: str, **wanted: Any) -> Any:
         rows = model.objects.using(self.using).filter(workflow_id=self.run.pk, **wanted).order_by(*order)
+        if model is StreamEntry:
+            rows = rows.exclude(key=LOG_STREAM)
         return rows.defer(column).annotate(**Payload.columns(column, VALUE_CHARACTERS))[:MAX_SHOWN]
 
     def _build_value(self, what: str, at: Any, row: Any, step: str | None) -> PublishedValue:
@@ -268,6 +272,7 @@ class RunPage:
             "approvals": calls_to_approve(run, self.using) if message and may_see else [],
             "published": values.read_published(),
             "unread": unread,
+            "log": self._read_log() if may_see else None,
             "activity": self._list_activity(),
             "details": [(label, value) for label, value in self._list_details() if value],
         }
@@ -555,6 +560,14 @@ class RunPage:
         kind, _space, topic = (self.run.wait_topic or "").partition(" ")
         form = MessageForm(initial={"topic": topic if kind == "message" else ""})
         return {"form": form, "address": self.links.to("workflowstatus", self.run.pk, page="send")}
+
+    def _read_log(self) -> dict[str, Any]:
+        log = read_log(self.run, self.using)
+        times = TimeFormat()
+        return {
+            "lines": [(times.render(line.at), line) for line in log.lines],
+            "is_truncated": log.is_truncated,
+        }
 
     def _list_activity(self) -> list[Activity]:
         """Return what happened to the run besides its steps, newest first."""

@@ -238,7 +238,7 @@ def _report(done: float | str) -> None:
 def _is_replayed_report() -> bool:
     """Return whether a replay has yet to reach the last recorded call, so that its progress is outdated."""
     context = current_workflow()
-    if context is None or context.numbering.highest >= context.numbering.highest_recorded:
+    if context is None or not context.numbering.is_behind_history:
         return False
     # A task does its work between the recorded calls, so a retry really starts over.
     return context.task is None

@@ -20,7 +20,7 @@ IMAGES = Path(__file__).resolve().parents[3] / "docs" / "images"
 SCREENSHOTS = {  # each file's page, and the last element that it shows
     "admin-front": ("", "#durable-failures"),
     "admin-list": ("workflowstatus/", "#result_list tbody tr:nth-child(12)"),
-    "admin-run": ("workflowstatus/order-4711/change/", "#durable-steps"),
+    "admin-run": ("workflowstatus/order-4711/change/", "#durable-log"),
     "admin-retry": ("workflowstatus/booking-4713/change/", "#durable-steps"),
     "admin-undo": ("workflowstatus/sale-13/change/", "#durable-steps"),
     "admin-reason": ("workflowstatus/contact-13/change/", "#durable-state"),

@@ -25,7 +25,7 @@ from django.test import override_settings
 from django.utils import timezone
 
 from django_durable import Options, Status, control, enqueue_by_name, schedules, send
-from django_durable.models import Executor, Limit, Queue, StepOutput, WorkflowStatus
+from django_durable.models import Executor, Limit, Queue, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.worker.maintenance.recovery import Recovery
 from django_durable.worker.maintenance.timers import cancel_overdue
 from tests.admin.incident import settings, workflows
@@ -51,6 +51,8 @@ WITH moved AS (
     FROM moved WHERE workflow_id = moved.id
 ), messages AS (
     UPDATE durable_message SET sent_at = sent_at - time FROM moved WHERE workflow_id = moved.id
+), log_lines AS (
+    UPDATE durable_stream_entry SET written_at = written_at - time FROM moved WHERE workflow_id = moved.id
 ), events AS (
     UPDATE durable_event SET updated_at = updated_at - time FROM moved WHERE workflow_id = moved.id
 )
@@ -111,6 +113,7 @@ def fulfil_orders():
     ]
     runs = WorkflowStatus.objects.filter(pk__in=orders, status=Status.WAITING)
     wait_until(lambda: runs.filter(wait_topic="message packed").count() == 2)
+    wait_until(lambda: StreamEntry.objects.filter(workflow__in=orders).count() == 6)  # their log lines
     move_back(dict.fromkeys(orders, 47 * MINUTE))
     for order in orders:
         send(order, {"by": "station 3"}, "packed")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import logging
 import os
 import threading
 import time
@@ -17,6 +18,8 @@ from django_durable import gather, in_batches, recv, set_event, sleep, step, ste
 from django_durable.models import Limit
 
 LARGE_IMPORT = 140  # rows; the last but five is damaged
+
+logger = logging.getLogger("shop")
 
 
 def hang():
@@ -37,6 +40,7 @@ def fulfil(order, *, total):
 @step(name="reserve_stock")
 def reserve_stock(order):
     time.sleep(0.15)
+    logger.info("Reserved 2 items in Leipzig")
     return {"warehouse": "Leipzig", "items": 2}
 
 
@@ -44,7 +48,9 @@ def reserve_stock(order):
 def charge_card(order, total):
     time.sleep(0.2)
     if step_context().attempt == 1:
+        logger.warning("The payment provider did not answer")
         raise TimeoutError("payments.example did not answer")
+    logger.info("Charged %s EUR", total)
     return {"payment": f"pay_{order}", "amount": total}
 
 
@@ -56,6 +62,7 @@ def print_label(order):
 
 @step(name="ask_for_review")
 def ask_for_review(order):
+    logger.info("Asking for a review of order %s", order)
     time.sleep(0.2)
     return "sent"
 

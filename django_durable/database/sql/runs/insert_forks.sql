@@ -50,11 +50,11 @@ WITH given AS MATERIALIZED (
         SELECT FROM older WHERE older.id = copied.original AND h.step BETWEEN older.first AND older.last
     )
 ), copied_stream_entries AS (
-    -- Copy what those steps wrote to streams.
+    -- Copy what those steps wrote to streams, but not the run's log.
     INSERT INTO durable_stream_entry (workflow_id, key, position, step, value, serialization, closes, written_at)
     SELECT copied.id, t.key, t.position, t.step, t.value, t.serialization, t.closes, t.written_at
     FROM copied
-    JOIN durable_stream_entry AS t ON t.workflow_id = ANY(ARRAY[copied.original])
+    JOIN durable_stream_entry AS t ON t.workflow_id = ANY(ARRAY[copied.original]) AND t.key <> ' durable.log'
     WHERE t.step < %(step)s OR EXISTS (
         SELECT FROM older WHERE older.id = copied.original AND t.step BETWEEN older.first AND older.last
     )
