@@ -7,7 +7,7 @@ Values stored by a project's custom serializer are converted to JSON first.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -21,6 +21,7 @@ from django_durable.core.record_names import RETRIES
 from django_durable.exceptions.messages import excerpt, legible, quoted
 from django_durable.inspection.arguments import HIDDEN, redact_arguments
 from django_durable.payloads.errors import Failure, root_cause, summary
+from django_durable.payloads.pydantic_models import EXTRA, TYPES
 from django_durable.payloads.redaction import redacted, redacted_failure, redacts
 from django_durable.payloads.serializer import NATIVE, convert_to_json
 from django_durable.payloads.supported_types import PLAIN_TAGS
@@ -197,9 +198,11 @@ def format_value(value: Any, depth: int = 0) -> str:
         case {"$": "enum", "v": [str(path), member]}:
             return f"{path.rpartition(':')[2]}.{member}"
         case {"$": "dataclass" | "namedtuple", "v": [str(path), dict(fields)]}:
-            return _enclose(
-                f"{path.rpartition(':')[2]}(", [f"{k}={inner(v)}" for k, v in fields.items()], ")"
-            )
+            return _format_instance(path, fields.items(), depth)
+        case {"$": "durable.pydantic", "v": [str(path), dict(fields)]}:
+            return _format_instance(path, _iter_pydantic_attributes(fields), depth)
+        case {"$": "durable.path" | "durable.url", "v": [str(name), text]}:
+            return f"{name}({inner(text)})"
         case {"$": "error", "v": str(record)} if redacts():  # Its message and attributes are one string.
             return f"{summary(record).type}({HIDDEN})"
         case {"$": "tuple", "v": list(items)}:
@@ -211,6 +214,20 @@ def format_value(value: Any, depth: int = 0) -> str:
         case dict():
             return _enclose("{", [f"{inner(key)}: {inner(item)}" for key, item in value.items()], "}")
     return _enclose("[", [*map(inner, value)], "]")
+
+
+def _format_instance(path: str, attributes: Iterable[tuple[str, Any]], depth: int) -> str:
+    items = [f"{name}={format_value(value, depth + 1)}" for name, value in attributes]
+    return _enclose(f"{path.rpartition(':')[2]}(", items, ")")
+
+
+def _iter_pydantic_attributes(stored: dict[str, Any]) -> Iterator[tuple[str, Any]]:
+    """Yield the names and values to display for a stored pydantic model."""
+    for name, value in stored.items():
+        if name == EXTRA and value:
+            yield "model_extra", value
+        elif not str(name).startswith("__"):
+            yield name, value
 
 
 def _enclose(opening: str, items: list[str], closing: str) -> str:
@@ -255,8 +272,10 @@ def _find_special_types(value: Any) -> Iterator[tuple[str, str]]:
 
 def _get_fixed_part(tag: Any, data: Any) -> Any:
     match tag, data:
-        case "enum" | "dataclass" | "namedtuple", [path, _]:
+        case "enum" | "dataclass" | "namedtuple" | "durable.path" | "durable.url", [path, _]:
             return path
+        case "durable.pydantic", [path, dict(fields)] if MARK not in fields:  # A tag could hide the types.
+            return path, fields.get(TYPES)
         case "model" | "model.lazy", [label, _, using]:
             return label, using
         case "error" | "text.safe", _:

@@ -100,7 +100,7 @@ def dump_enum(member: Enum) -> list[Any]:
     Storing the name allows the member's value to change later.
     """
     kind = type(member)
-    path = _get_importable_path(kind)
+    path = get_importable_path(kind)
     if isinstance(member, Flag):
         return [path, member.value]
     if kind.__members__.get(member.name) is not member:
@@ -122,14 +122,14 @@ def load_enum(data: list[Any]) -> Enum:
 def dump_dataclass(instance: Any) -> StoredInstance:
     """Return a dataclass instance's class path and attributes, omitting cached properties."""
     kind = type(instance)
-    path = _get_importable_path(kind)
+    path = get_importable_path(kind)
     if native_base(kind) is not object:
         raise ValueError(f"it is also a {native_base(kind).__name__}; pass plain data instead")
     try:
         values = {field.name: getattr(instance, field.name) for field in dataclasses.fields(kind)}
     except AttributeError as error:
         raise ValueError(f"one of its fields is not set: {error}") from None
-    return StoredInstance(path, values | _get_extra_attributes(instance, values))
+    return StoredInstance(path, values | get_extra_attributes(instance, values))
 
 
 def load_dataclass(data: list[Any]) -> Any:
@@ -152,7 +152,7 @@ def load_dataclass(data: list[Any]) -> Any:
 
 def dump_namedtuple(instance: Any) -> StoredInstance:
     kind = type(instance)
-    path = _get_importable_path(kind)
+    path = get_importable_path(kind)
     if getattr(instance, "__dict__", None):
         raise ValueError("it has attributes other than its fields; pass plain data instead")
     return StoredInstance(path, dict(zip(kind._fields, instance, strict=True)))
@@ -168,7 +168,7 @@ def load_namedtuple(data: list[Any]) -> Any:
     return tuple.__new__(kind, [values[name] for name in kind._fields])
 
 
-def _get_importable_path(kind: type) -> str:
+def get_importable_path(kind: type) -> str:
     if not is_importable(kind):
         raise ValueError(f"other processes cannot import {type_name(kind)}; define the class at module level")
     return get_class_path(kind)
@@ -179,15 +179,19 @@ def _split_record(data: list[Any]) -> tuple[Any, Any]:
     path, content = data  # The content is an enum member's name, a flag's number or a dict of fields.
     if type(path) is not str or type(content) not in (str, int, dict):
         raise TypeError("expected a class path, followed by an enum member or field values")
+    return find_stored_class(path), content
+
+
+def find_stored_class(path: str) -> Any:
     kind = find_class(path, importing=True)
     if kind is None:
         raise ClassChanged(
             f"cannot find {path!r}; if the class was moved, keep it importable under its old name"
         )
-    return kind, content
+    return kind
 
 
-def _get_extra_attributes(instance: Any, fields: dict[str, Any]) -> dict[str, Any]:
+def get_extra_attributes(instance: Any, fields: dict[str, Any]) -> dict[str, Any]:
     attributes: dict[str, Any] = getattr(instance, "__dict__", {})
     return {
         name: value

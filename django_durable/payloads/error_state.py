@@ -30,6 +30,7 @@ from django_durable.payloads.error_classes import (
     drop_suggestion_hints,
     get_attributes,
 )
+from django_durable.payloads.supported_types import holds_pydantic_or_path
 from django_durable.payloads.values import ENCODER, from_json, to_json
 
 SECRET = re.compile(r"authorization|cookie|token|secret|password|api.?key", re.IGNORECASE)
@@ -319,7 +320,11 @@ def _find_registration(kind: type) -> str | None:
 
 
 def _encode(value: Any) -> Data:
-    return {"value": to_json(value)}
+    text = to_json(value)
+    if holds_pydantic_or_path(text):
+        # The caller then stores its attributes, in a form that masks credentials and that 0.8.0 can read.
+        raise Unwritable("it holds a pydantic model, a URL or a path")
+    return {"value": text}
 
 
 def _get_texts(value: Any) -> dict[str, str]:

@@ -2,8 +2,9 @@
 
 The default, `json_serializer`, restores each value with its original type. Besides JSON's own types, it
 supports datetime, date, time, timedelta, Decimal, UUID, bytes, bytearray, tuple, set, frozenset, enum
-members, dataclass instances, named tuples and the types added by `register_codec`. These are stored with a
-tag. Any object with the key "$" is read as a tagged value, even in JSON that another program wrote.
+members, dataclass instances, named tuples, paths, pydantic's models and URLs, and the types added by
+`register_codec`. These are stored with a tag. Any object with the key "$" is read as a tagged value, even in
+JSON that another program wrote.
 
 Identity is not preserved: an object that is referenced twice is restored as two objects.
 """
@@ -104,7 +105,7 @@ def encode_call(args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[s
             return text
         return _dump({"args": list(args), "kwargs": kwargs}, "the arguments", ROOT, serializer)
     except NotSerializable:
-        for where, root, value in _label_arguments(args, kwargs, names):
+        for where, root, value in label_arguments(args, kwargs, names):
             _dump(value, where, root, serializer)
         raise
 
@@ -139,9 +140,10 @@ def _dump(value: Any, where: str, root: str, serializer: Serializer) -> str:
     return text
 
 
-def _label_arguments(
+def label_arguments(
     args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[str]
 ) -> Iterator[tuple[str, str, Any]]:
+    """Yield the description, the path and the value of each argument, for error messages."""
     for index, value in enumerate(args):
         name = f" ({names[index]!r})" if index < len(names) else ""
         yield f"argument {index + 1}{name}", f"args[{index}]", value

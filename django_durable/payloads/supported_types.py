@@ -1,8 +1,8 @@
 """The types that can be stored in addition to JSON's own, each under its own tag.
 
 An instance of a subclass of a built-in supported type is rejected, because it would be restored as a
-different type. Enum members, dataclass instances and named tuples are stored with the path of their class.
-Projects can use `register_codec` to add a type together with its subclasses.
+different type. Enum members, dataclass instances, named tuples and pydantic models are stored with the path
+of their class. Projects can use `register_codec` to add a type together with its subclasses.
 """
 
 from __future__ import annotations
@@ -10,22 +10,29 @@ from __future__ import annotations
 import base64
 import builtins
 import math
+import re
 from collections.abc import Callable
 from datetime import date, datetime, time, timedelta, timezone, tzinfo
 from decimal import Decimal
 from enum import Enum
 from functools import partial
+from importlib import import_module
+from pathlib import Path, PurePosixPath, PureWindowsPath
 from typing import Any, NamedTuple, TypeVar
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
-from django_durable.payloads import classes
+from django_durable.payloads import classes, pydantic_models
 from django_durable.payloads.classes import get_class_path
 
 Moment = TypeVar("Moment", datetime, time)
 StoredMoment = str | dict[str, str | int]
+
+PATH_CLASSES = {kind.__name__: kind for kind in (type(Path()), PurePosixPath, PureWindowsPath)}
+URL_MODULE = "pydantic.networks"
+PYDANTIC_OFFSET = "pydantic_core._pydantic_core:TzInfo"  # It is read back as a `datetime.timezone`.
 
 
 def dump_moment(moment: datetime | time) -> StoredMoment:
@@ -52,6 +59,8 @@ def _dump_zone(zone: tzinfo | None) -> dict[str, str | int]:
         return _dump_fixed_zone(zone)
     if type(zone) is ZoneInfo and zone.key:
         return {"zone": zone.key}
+    if get_class_path(type(zone)) == PYDANTIC_OFFSET:
+        return {}
     raise ValueError("its time zone must be a fixed offset or a named zoneinfo.ZoneInfo")
 
 
@@ -141,7 +150,52 @@ def codec_for(kind: type) -> Codec | None:
         return ENUM
     if classes.is_dataclass(kind):
         return DATACLASS
-    return NAMEDTUPLE if classes.is_namedtuple(kind) else None
+    if classes.is_namedtuple(kind):
+        return NAMEDTUPLE
+    if pydantic_models.is_model(kind):
+        return PYDANTIC
+    if kind in PATH_CLASSES.values():
+        return PATH
+    return URL if _is_url(kind) else None
+
+
+def holds_pydantic_or_path(text: str) -> bool:
+    """Return whether JSON holds a pydantic model, a URL or a path, which version 0.8.0 cannot read."""
+    return PYDANTIC_OR_PATH.search(text) is not None
+
+
+def _is_url(kind: type) -> bool:
+    return get_class_path(kind).startswith(f"{URL_MODULE}:") and hasattr(kind, "unicode_string")
+
+
+def _dump_path_or_url(value: Any) -> list[str]:
+    kind = type(value)
+    text = str(value)
+    parsed = kind(text)
+    if parsed != value or str(parsed) != text:  # as with pydantic's `url_preserve_empty_path`
+        raise ValueError("parsing it again would change it; pass str(value)")
+    return [kind.__name__, text]
+
+
+def _load_path(data: list[Any]) -> Any:
+    name, text = _check_strings(data)
+    if name not in PATH_CLASSES:
+        raise LookupError(f"this system has no path class {quoted(name)}")
+    return PATH_CLASSES[name](text)
+
+
+def _load_url(data: list[Any]) -> Any:
+    name, text = _check_strings(data)
+    kind = vars(import_module(URL_MODULE)).get(name)
+    if not (isinstance(kind, type) and _is_url(kind)):
+        raise LookupError(f"pydantic has no URL class {quoted(name)}")
+    return kind(text)
+
+
+def _check_strings(data: list[Any]) -> list[str]:
+    if not all(type(part) is str for part in data):
+        raise TypeError("expected only strings")
+    return data
 
 
 def _dump_bytes(value: bytes | bytearray) -> str:
@@ -186,6 +240,11 @@ PAIRS = Codec("dict", dict, list, _load_pairs, (list,))
 ENUM = Codec("enum", Enum, classes.dump_enum, classes.load_enum, (list,))
 DATACLASS = Codec("dataclass", object, classes.dump_dataclass, classes.load_dataclass, (list,))
 NAMEDTUPLE = Codec("namedtuple", tuple, classes.dump_namedtuple, classes.load_namedtuple, (list,))
+# These tags have a prefix, because a project may have registered "pydantic" or "path" itself.
+PYDANTIC = Codec("durable.pydantic", object, pydantic_models.dump_model, pydantic_models.load_model, (list,))
+URL = Codec("durable.url", object, _dump_path_or_url, _load_url, (list,))
+PATH = Codec("durable.path", object, _dump_path_or_url, _load_path, (list,))
+PYDANTIC_OR_PATH = re.compile(r'"\$":"durable\.(?:pydantic|url|path)"')
 
 # freezegun substitutes these classes in tests. They are read back as the real types.
 STAND_INS = {"freezegun.api:FakeDatetime": datetime, "freezegun.api:FakeDate": date}
@@ -193,4 +252,6 @@ EXACT: dict[type, Codec] = {codec.type: codec for codec in (*LEAVES, *COLLECTION
 FAMILIES: dict[type, Codec] = {}
 # The tags of the types that don't depend on any of the project's classes.
 PLAIN_TAGS = {codec.tag: codec for codec in (*EXACT.values(), BIG_INT, NON_FINITE, SPLIT_TEXT, PAIRS)}
-BY_TAG: dict[str, Codec] = PLAIN_TAGS | {codec.tag: codec for codec in (ENUM, DATACLASS, NAMEDTUPLE)}
+BY_TAG: dict[str, Codec] = PLAIN_TAGS | {
+    codec.tag: codec for codec in (ENUM, DATACLASS, NAMEDTUPLE, PYDANTIC, URL, PATH)
+}

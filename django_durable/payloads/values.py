@@ -62,7 +62,9 @@ BY_CLASS = {
     MultiValueDict: "pass value.dict(), or dict(value.lists()) if a key can have several values",
 }
 BY_ATTRIBUTE = {
+    "get_secret_value": "it would be stored as plain text; load it in the step, or use register_codec()",
     "model_dump": "pass value.model_dump(), and rebuild the model inside the workflow",
+    "__fields_set__": "models of pydantic 1 are not supported; pass value.dict()",
     "__attrs_attrs__": "pass attrs.asdict(value), or declare the class as a dataclass",
     "fileno": "an open file or socket belongs to one process; pass its name or its content",
     "read": "an open file or socket belongs to one process; pass its name or its content",

@@ -289,7 +289,7 @@ def enqueue_one(
     using = using or routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_about_other_transaction(using)
     _warn_about_early_expiry(name, options)
-    params = run_params(name, options, parent, headers)
+    params = run_params(name, options, parent, [given], headers)
     workflow_id = options.id or uuid7()
     for _ in range(INSERT_TRIES):
         inserted = _insert(
@@ -335,7 +335,8 @@ def enqueue_scheduled(
     # The runs share their deduplication id, so they are equal calls if the first has a hash.
     if call_hash := hash_scheduled_call(name, options, runs[0].input, serialization):
         headers = {**headers, CALL_HEADER: call_hash}
-    params = {**run_params(name, options, NO_PARENT, headers), **marks, "serialization": serialization}
+    params = run_params(name, options, NO_PARENT, inputs, headers)
+    params |= {**marks, "serialization": serialization}
     columns = {**NO_COLUMNS, "ids": text_array(ids), "inputs": text_array(inputs)}
     return list(_insert("insert_runs", columns | params, using, makes_queue=True))
 
@@ -373,15 +374,14 @@ def build_children(
     """Return a dict of column values for each child run that a workflow starts, without inserting any."""
     routing.for_enqueue(options.queue, from_body=True)
     _warn_about_early_expiry(name, options)
-    shared = run_params(name, options, parent)
+    inputs = _encode_all(name, calls)
+    shared = run_params(name, options, parent, inputs)
     # `restarts` counts the parent's continue_as_new() calls, after which its step numbers repeat.
     if not is_many:
-        return [
-            {**shared, "id": build_child_id(parent, counter=restarts + 1), "input": encoded(name, calls[0])}
-        ]
+        return [{**shared, "id": build_child_id(parent, counter=restarts + 1), "input": inputs[0]}]
     columns = _build_columns(name, options, calls, shared["headers"])
     children = []
-    for index, text in enumerate(columns["inputs"]):
+    for index, text in enumerate(inputs):
         child = {**shared, "input": text, "id": build_child_id(parent, index + 1, counter=restarts + 1)}
         if "limit_keys" in columns:
             child["limit_key"] = columns["limit_keys"][index]
@@ -395,10 +395,9 @@ def build_children(
 def _build_columns(
     name: str, options: Options, calls: Sequence[Call], headers: str
 ) -> dict[str, Sequence[Any]]:
-    """Return the columns that differ between runs enqueued in bulk, as {name: [one value per run]}."""
+    """Return the options that differ between runs enqueued in bulk, as {name: [one value per run]}."""
     known = workflows.get(name) if name in workflows else None
-    names = known.parameters if known else ()
-    columns: dict[str, Sequence[Any]] = {"inputs": [serializer.encode_call(*call, names) for call in calls]}
+    columns: dict[str, Sequence[Any]] = {}
     if known and known.depends_on_arguments(options):
         own = [known.fill_options(options, *call) for call in calls]
         columns["limit_keys"] = [each.limit_key for each in own]
@@ -420,8 +419,9 @@ def insert_many(
     using = routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_about_other_transaction(using)
     _warn_about_early_expiry(name, options)
-    params = run_params(name, options, parent)
-    columns = {"ids": ids, **_build_columns(name, options, calls, params["headers"])}
+    inputs = _encode_all(name, calls)
+    params = run_params(name, options, parent, inputs)
+    columns = {"ids": ids, "inputs": inputs, **_build_columns(name, options, calls, params["headers"])}
     batches = list(batch_slices(list(map(len, columns["inputs"]))))
     with transaction.atomic(using=using, savepoint=False) if len(batches) > 1 else nullcontext():
         for batch in batches:
@@ -447,6 +447,11 @@ def encoded(name: str, call: Call) -> str:
     If an argument can't be stored, the error names its parameter, provided that the workflow is registered.
     """
     return serializer.encode_call(*call, names=workflows.get(name).parameters if name in workflows else ())
+
+
+def _encode_all(name: str, calls: Sequence[Call]) -> list[str]:
+    names = workflows.get(name).parameters if name in workflows else ()
+    return [serializer.encode_call(*call, names) for call in calls]
 
 
 def raise_shared_identity() -> NoReturn:
@@ -507,11 +512,12 @@ def warn_about_missing_queue(queue: str, existing: Iterable[str] = ()) -> None:
 
 
 def run_params(
-    name: str, options: Options, parent: Parent, headers: Mapping[str, Any] = NO_HEADERS
+    name: str, options: Options, parent: Parent, inputs: list[str], headers: Mapping[str, Any] = NO_HEADERS
 ) -> dict[str, Any]:
     """Build the SQL parameters that are the same for all runs of one enqueue, such as queue and priority.
 
-    Their headers capture the caller's language, time zone and DURABLE["CONTEXT"] values.
+    Their headers capture the caller's language, time zone and DURABLE["CONTEXT"] values. `inputs` has the
+    serialized arguments of each run, which may require a recent worker.
     """
     if name in workflows and (handler := workflows.get(name).on_failure):
         headers = {**build_handler_headers(handler, options.queue), **headers}
@@ -541,7 +547,7 @@ def run_params(
                 build_option_headers(options),
                 headers,
                 build_about_headers(options),
-                build_serializer_headers(),
+                build_serializer_headers(inputs),
             )
         ),
     }

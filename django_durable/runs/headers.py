@@ -3,12 +3,18 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import timedelta
 from typing import Any
 
 from django_durable.core.durations import LONGEST_DURATION, in_seconds
-from django_durable.core.formats import ABOUT_FORMAT, FOLLOW_UP_FORMAT, SEALED_ERRORS_FORMAT, TENANT_FORMAT
+from django_durable.core.formats import (
+    ABOUT_FORMAT,
+    FOLLOW_UP_FORMAT,
+    PYDANTIC_OR_PATH_FORMAT,
+    SEALED_ERRORS_FORMAT,
+    TENANT_FORMAT,
+)
 from django_durable.core.header_keys import (
     ABOUT_HEADER,
     FORMAT_HEADER,
@@ -23,6 +29,7 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.row_keys import RowKey, build_row_keys, expand_row_keys
+from django_durable.payloads.supported_types import holds_pydantic_or_path
 from django_durable.registry import Call, WorkflowDeclaration, find_row_keys, workflows
 from django_durable.runs.caller_context import TENANT_HOOK
 
@@ -51,7 +58,11 @@ def build_about_headers(options: Options) -> dict[str, Any]:
     return {ABOUT_HEADER: keys, FORMAT_HEADER: ABOUT_FORMAT} if keys else {}
 
 
-def build_serializer_headers() -> dict[str, Any]:
+def build_serializer_headers(inputs: Iterable[str]) -> dict[str, Any]:
+    """Return the `min_format` header, if any, that runs with these serialized arguments need."""
+    # A project's serializer may hide the tags. An older worker then postpones the run that it can't decode.
+    if any(map(holds_pydantic_or_path, inputs)):
+        return {FORMAT_HEADER: PYDANTIC_OR_PATH_FORMAT}
     return {FORMAT_HEADER: SEALED_ERRORS_FORMAT} if covers_errors() else {}
 
 
@@ -93,11 +104,11 @@ def replace_row_keys(run: Run | WorkflowStatus, call: Call) -> tuple[RowKey, ...
     return build_row_keys([*find_row_keys(known.about, known.arguments(*call)), *keys])
 
 
-def build_restart_headers(run: Run, args: tuple[Any, ...], kwargs: dict[str, Any]) -> str:
+def build_restart_headers(run: Run, args: tuple[Any, ...], kwargs: dict[str, Any], text: str) -> str:
     """Return, as JSON, the headers to update when a run calls `continue_as_new()` with these arguments."""
     keys = replace_row_keys(run, (args, kwargs))
     about = {ABOUT_HEADER: keys, FORMAT_HEADER: ABOUT_FORMAT} if keys != read_row_keys(run.headers) else {}
-    return json.dumps(about | build_serializer_headers())
+    return json.dumps(about | build_serializer_headers([text]))
 
 
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:

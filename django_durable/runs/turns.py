@@ -75,7 +75,7 @@ def resolve_duplicate(
                 if options.on_duplicate == "follow" and not has_started:
                     if enqueue.resolve_alias(holder.name) != enqueue.resolve_alias(name):
                         raise
-                    params = enqueue.run_params(name, options, enqueue.NO_PARENT, headers)
+                    params = enqueue.run_params(name, options, enqueue.NO_PARENT, [given], headers)
                     params |= {"id": holder.pk, "input": given, "was_locked": was_locked}
                     # This run serves several callers, so it has no parent, and its start time doesn't change.
                     # Constant updates could keep it locked forever. So if it is ready to start, over five

@@ -44,7 +44,11 @@ def bring_up_to_date(context: WorkflowContext, declaration: WorkflowDeclaration)
     if _has_old_serializer(context):
         text = serializer.convert_from_json(context.run.input)
         tag = serializer.own().tag
-        params = {"input": text, "serialization": tag, "headers": json.dumps(build_serializer_headers())}
+        params = {
+            "input": text,
+            "serialization": tag,
+            "headers": json.dumps(build_serializer_headers([text])),
+        }
         context.journal.commit(Change(context.fence, "update_serialization", params))
         context.replace_run(context.run._replace(input=text, serialization=tag))
 

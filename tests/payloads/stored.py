@@ -9,11 +9,13 @@ import math
 from collections import namedtuple
 from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
+from pathlib import Path, PurePosixPath, PureWindowsPath
 from typing import Any, Generic, NamedTuple, TypeVar
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from hypothesis import strategies as st
+from pydantic import AnyUrl, BaseModel, HttpUrl, RootModel
 
 Content = TypeVar("Content")
 MAX_BYTES = 8 * 1024 * 1024
@@ -84,6 +86,22 @@ class Box(Generic[Content]):
     held: Content
 
 
+class Reply(BaseModel, Generic[Content], extra="allow"):
+    content: Content
+    comment: Any = None
+    _request: Any = None
+
+
+class Key(BaseModel, frozen=True):
+    number: int
+
+
+def build_reply(content: Any, others: dict[str, Any], request: Any) -> Reply[Any]:
+    reply = Reply[Any](content=content, **others)
+    reply._request = request
+    return reply
+
+
 class Plain:
     """Not a dataclass, nor anything else that is stored."""
 
@@ -101,6 +119,8 @@ def same(left: Any, right: Any) -> bool:
         return False
     if dataclasses.is_dataclass(left):
         return all(same(getattr(left, f.name), getattr(right, f.name)) for f in dataclasses.fields(left))
+    if isinstance(left, BaseModel):
+        return same(left.__getstate__(), right.__getstate__())
     if isinstance(left, dict):
         return same(list(left.items()), list(right.items()))
     if isinstance(left, list | tuple):
@@ -176,7 +196,23 @@ def _nested(inner: st.SearchStrategy[Any]) -> st.SearchStrategy[Any]:
     )
 
 
-values = st.recursive(singles, _nested, max_leaves=12)
+def _nested_or_model(inner: st.SearchStrategy[Any]) -> st.SearchStrategy[Any]:
+    names = st.sampled_from(["comment", "region", "$", "_request", "__extra__", "model_dump"])
+    return st.one_of(
+        _nested(inner),
+        st.builds(build_reply, inner, st.dictionaries(names, inner, max_size=3), inner),
+        st.builds(RootModel[Any], inner),
+        st.dictionaries(st.builds(Key, number=st.integers()), inner, max_size=2),
+    )
+
+
+paths_and_urls = st.one_of(
+    st.builds(Path, texts),
+    st.builds(PurePosixPath, texts, texts),
+    st.sampled_from([PureWindowsPath("C:/Orders"), HttpUrl("https://bücher.example/a b"), AnyUrl("s3://a")]),
+)
+values = st.recursive(singles | paths_and_urls, _nested_or_model, max_leaves=12)
+values_in_errors = st.recursive(singles, _nested, max_leaves=12)  # An error doesn't keep a model's class.
 plain_values = st.recursive(
     st.one_of(
         st.none(), st.booleans(), st.integers(), st.floats(allow_nan=False, allow_infinity=False), st.text()

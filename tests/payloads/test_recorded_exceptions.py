@@ -475,7 +475,7 @@ def test_a_stored_error_that_is_not_json_is_restored_with_its_text_as_the_messag
 
 @settings(max_examples=size(100, thorough=300))
 @example(message=stored.Kind.CARD, note="")
-@given(message=st.one_of(stored.values, stored.texts), note=stored.texts)
+@given(message=st.one_of(stored.values_in_errors, stored.texts), note=stored.texts)
 def test_every_error_with_storable_arguments_is_restored(message, note):
     error = broken.Renamed(message)
     error.add_note(note)

@@ -12,7 +12,6 @@ from collections import OrderedDict, defaultdict
 from contextlib import closing
 from datetime import datetime, timedelta, tzinfo
 from decimal import Decimal
-from pathlib import Path
 
 import pytest
 from django.http import HttpRequest, HttpResponse, QueryDict
@@ -140,7 +139,7 @@ class Basket(list):  # type: ignore[type-arg]
         (stored.Plain(), "pass plain data"),
         (stored.Quiet(), "pass plain data"),
         (object(), "pass plain data"),
-        (Path("a"), "pass str(value)"),
+        (foreign("__fspath__"), "pass str(value)"),
         (foreign("__array__", "tolist", "tobytes", "__iter__"), "pass value.tolist()"),
         (foreign("__array__", "to_dict", "__iter__"), "pass value.to_dict()"),
         (foreign("model_dump", "__iter__"), "pass value.model_dump()"),

@@ -1,0 +1,182 @@
+"""Stores instances of pydantic models by their attributes, like dataclasses, without importing pydantic.
+
+`model_dump()` and `model_validate()` would change values: they apply validators a second time, mask secrets,
+and turn a subclass into the class that its field declares.
+"""
+
+from __future__ import annotations
+
+import threading
+from types import NoneType, UnionType
+from typing import Any, TypeVar, Union, get_args, get_origin
+
+from django_durable.payloads import classes
+from django_durable.payloads.classes import ClassChanged, StoredInstance, type_name
+
+T = TypeVar("T")
+
+# These keys are stored beside the fields, whose names can't begin with an underscore.
+TYPES = "__types__"  # the type arguments of a generic model
+FIELDS_SET = "__given__"  # `model_fields_set`
+EXTRA = "__extra__"  # `model_extra`
+ABSENT = "__absent__"  # the declared attributes that have no value, and must not get their default
+
+CONTAINERS = (list, dict, set, frozenset, tuple)
+UNION = "|"
+
+_rebuild_lock = threading.RLock()
+
+
+def is_model(kind: type) -> bool:
+    is_pydantic = "pydantic.main:BaseModel" in map(classes.get_class_path, kind.__mro__)
+    return is_pydantic and hasattr(kind, "__pydantic_generic_metadata__")  # Pydantic 1 lacks this attribute.
+
+
+def dump_model(model: Any) -> StoredInstance:
+    """Return a model's class path and attributes, omitting cached properties."""
+    kind = type(model)
+    path, *types = _dump_type(kind)
+    values = _get_attributes(model)
+    if "$" in values:  # It would be read as a tag.
+        raise ValueError('it has a field named "$"; rename the field, and give it an alias')
+    values[FIELDS_SET] = sorted(model.__pydantic_fields_set__)
+    if getattr(model, "__pydantic_extra__", None) is not None:
+        values[EXTRA] = model.__pydantic_extra__
+    declared = [*kind.model_fields, *kind.__private_attributes__]
+    if absent := [name for name in declared if name not in values]:
+        values[ABSENT] = absent
+    if types:
+        values[TYPES] = types
+    return StoredInstance(path, values)
+
+
+def load_model(data: list[Any]) -> Any:
+    """Rebuild a model without its validators or `model_post_init()`. New fields get their defaults."""
+    path, values = data
+    _expect(dict, values)
+    kind = _load_model_class(path, _expect(list, values.pop(TYPES, [])))
+    fields_set = _expect(list, values.pop(FIELDS_SET, []))
+    absent = _expect(list, values.pop(ABSENT, []))
+    has_extra = EXTRA in values or kind.model_config.get("extra") == "allow"
+    extra = _expect(dict, values.pop(EXTRA, {}))
+    fields = _pop_fields(kind, values, extra, absent)
+    private = _pop_private_attributes(kind, values, fields, absent)
+
+    model = object.__new__(kind)
+    vars(model).update(fields)
+    object.__setattr__(model, "__pydantic_fields_set__", set(fields_set))
+    if not kind.__pydantic_root_model__:  # A root model has these two as class attributes.
+        object.__setattr__(model, "__pydantic_extra__", extra if has_extra else None)
+        object.__setattr__(model, "__pydantic_private__", None)
+    if kind.__private_attributes__:
+        object.__setattr__(model, "__pydantic_private__", private)
+    # The class doesn't declare the remaining values. They may be fields that it no longer has.
+    for name, value in values.items():
+        if not _expect(str, name).startswith("__"):
+            classes.set_attribute(model, name, value)
+    return model
+
+
+def _get_attributes(model: Any) -> dict[str, Any]:
+    declared = type(model).model_fields
+    values = {name: value for name, value in vars(model).items() if name in declared}
+    values |= classes.get_extra_attributes(model, values)
+    state: Any = object.__getstate__(model)
+    _, slots = state
+    values |= slots
+    values |= getattr(model, "__pydantic_private__", None) or {}
+    return {name: value for name, value in values.items() if not name.startswith("__")}
+
+
+def _load_model_class(path: Any, types: list[Any]) -> Any:
+    kind = _load_type([path, *types])
+    if path == UNION or not is_model(kind):
+        raise ClassChanged(f"{classes.format_path(path)} is no longer a pydantic model")
+    if not kind.__pydantic_complete__:
+        # Build a deferred schema, as the constructor would. Not every version can do so in two threads.
+        with _rebuild_lock:
+            kind.model_rebuild(raise_errors=False, _parent_namespace_depth=0)
+    return kind
+
+
+def _pop_fields(
+    kind: Any, values: dict[str, Any], extra: dict[str, Any], absent: list[str]
+) -> dict[str, Any]:
+    """Remove the fields that the class declares from `values`, and return them."""
+    fields = {}
+    for name, field in kind.model_fields.items():
+        if name in values:
+            fields[name] = values.pop(name)
+        elif name in absent:
+            continue
+        elif name in extra:  # The class has declared it since it was stored.
+            fields[name] = extra.pop(name)
+        elif field.is_required():
+            raise ClassChanged(f"{type_name(kind)} has a new field {name!r} without a default")
+        else:
+            fields[name] = _get_default(field, fields)
+    return fields
+
+
+def _pop_private_attributes(
+    kind: Any, values: dict[str, Any], fields: dict[str, Any], absent: list[str]
+) -> dict[str, Any]:
+    """Remove the private attributes that the class declares from `values`, and return them."""
+    private = {}
+    for name, attribute in kind.__private_attributes__.items():
+        if name in values:
+            private[name] = values.pop(name)
+        elif name not in absent:
+            default = _get_default(attribute, fields | private)
+            if type(default).__name__ != "PydanticUndefinedType":
+                private[name] = default
+    return private
+
+
+def _get_default(field: Any, earlier: dict[str, Any]) -> Any:
+    if field.default_factory is None:
+        return field.get_default()
+    if getattr(field, "default_factory_takes_validated_data", False):
+        return field.default_factory(earlier)
+    return field.default_factory()
+
+
+def _dump_type(kind: Any) -> list[Any]:
+    """Return a class's path, followed by its type arguments in the same form. None is an empty list."""
+    if kind is None or kind is NoneType:
+        return []
+    origin = get_origin(kind)
+    arguments = get_args(kind)
+    if origin is Union or origin is UnionType:
+        return [UNION, *map(_dump_type, arguments)]
+    if origin not in CONTAINERS:
+        if not isinstance(kind, type):
+            raise ValueError(f"its type argument {kind!r} cannot be stored; declare a subclass of the model")
+        generic = getattr(kind, "__pydantic_generic_metadata__", {})
+        origin = generic.get("origin") or kind
+        arguments = generic.get("args", ())
+    if all(isinstance(each, TypeVar) for each in arguments):
+        arguments = ()
+    return [classes.get_importable_path(origin), *map(_dump_type, arguments)]
+
+
+def _load_type(stored: Any) -> Any:
+    """Find a stored type. Never pass a stored string on as a type, because pydantic would evaluate it."""
+    if not _expect(list, stored):
+        return None
+    path = _expect(str, stored[0])
+    arguments = tuple(map(_load_type, stored[1:]))
+    if path == UNION:
+        return Union[arguments]  # noqa: UP007
+    kind = classes.find_stored_class(path)
+    if not arguments:
+        return kind
+    if kind not in CONTAINERS and not is_model(kind):
+        raise ClassChanged(f"{type_name(kind)} is no longer a pydantic model")
+    return kind[arguments]
+
+
+def _expect(kind: type[T], value: Any) -> T:
+    if type(value) is not kind:
+        raise TypeError(f"expected a {kind.__name__}, got {type_name(type(value))}")
+    return value
