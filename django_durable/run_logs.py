@@ -17,6 +17,7 @@ from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
 from django_durable import compat
+from django_durable.core.log_handlers import list_handlers
 from django_durable.core.record_names import LOG_STREAM
 from django_durable.core.task_logs import TASK_LOGGERS
 from django_durable.database import statements
@@ -63,6 +64,7 @@ class RunLogHandler(logging.Handler):
         self._messages: WeakKeyDictionary[WorkflowContext, MessageCounter] = WeakKeyDictionary()
 
     def filter(self, record: logging.LogRecord) -> bool | logging.LogRecord:  # type: ignore[override]
+        self._print_as_last_resort(record)
         if enclosing_workflow() is None or f"{record.name}.".startswith(IGNORED_PREFIXES):
             return False
         return super().filter(record)
@@ -91,6 +93,14 @@ class RunLogHandler(logging.Handler):
     def flush(self) -> None:
         log_writer.flush()
 
+    def _print_as_last_resort(self, record: logging.LogRecord) -> None:
+        """Python prints a warning or an error that has no handler. Adding this one must not silence it."""
+        fallback = logging.lastResort
+        if fallback is None or record.levelno < fallback.level:
+            return
+        if list_handlers(logging.getLogger(record.name)) == [self]:
+            fallback.handle(record)
+
     def _choose_position(self, context: WorkflowContext, record: logging.LogRecord) -> bytes | None:
         """Return a line's position in the stream, or None if an earlier execution has logged the line."""
         run = context.run
@@ -101,9 +111,10 @@ class RunLogHandler(logging.Handler):
         if context.numbering.is_behind_history:
             return None
         # A replay also repeats the lines after the last recorded call, so give those the same position again.
+        # A retry changes `seq`, so its lines are new.
         # Without a secret, the position would let someone confirm a guess at an encrypted line.
         secret = next((each for each in iter_secrets() if each is not None), None)
-        digest = hash_text(ascii((run.id, run.restarts, occurrence, message)), secret)
+        digest = hash_text(ascii((run.id, run.restarts, run.seq, occurrence, message)), secret)
         return bytes.fromhex(digest)[:POSITION_BYTES]
 
 

@@ -83,3 +83,9 @@ def test_the_worker_counts_one_more_connection(project):
     before = count_connections()
     add_handler(project)
     assert count_connections() == before + 1
+
+
+def test_errors_outside_a_worker_are_still_printed(project):
+    add_handler(project)
+    output = project.python("from app.tasks import logger; logger.info('routine'); logger.error('broken')")
+    assert output.split() == ["broken"]

@@ -15,6 +15,7 @@ from cryptography.fernet import Fernet
 from django.contrib.auth.models import Permission, User
 from django.core.management import call_command
 from django.db import connection, transaction
+from django.test import override_settings
 
 from django_durable import (
     Status,
@@ -113,7 +114,8 @@ def test_lines_survive_a_rollback_and_a_retry_and_a_replay_repeats_none(read):
     execute(run, Status.WAITING)
     send(run, None)
 
-    assert read(execute(run)) == ["start", "attempt 1", "attempt 2", "attempt 1", "twice", "twice", "twice"]
+    failed = ["start", "attempt 1", "attempt 2"]
+    assert read(execute(run)) == [*failed, "start", "attempt 1", "twice", "twice", "twice"]
 
 
 def test_concurrent_tasks_log_once_in_each_round(read):
@@ -173,15 +175,14 @@ def test_lines_are_encrypted(settings, monkeypatch, read):
     assert read(run)[0].startswith("Hidden")
 
 
-def test_a_position_depends_on_the_secret_key(settings):
-    greet = workflow(name="greet")(lambda: logger.info("hello"))
-    positions = []
-    for settings.SECRET_KEY in "aab":
-        run = execute(greet.using(id="same").enqueue())
-        positions.append(StreamEntry.objects.get().position)
-        run.delete()
+def test_a_replay_recognizes_a_line_only_with_the_same_secret_key(read):
+    run = workflow(name="greet")(lambda: logger.info("hello") or recv()).enqueue()
+    execute(run, Status.WAITING)
+    send(run, None)
+    with override_settings(SECRET_KEY="another"):
+        execute(run)
 
-    assert positions[0] == positions[1] != positions[2]
+    assert read(run) == ["hello", "hello"]
 
 
 def test_forks_and_exports_omit_the_log_but_keep_a_stream_with_a_similar_key(admin_client, read):

@@ -5,9 +5,11 @@
   const page = document.querySelector("[data-durable-refresh]");
   const seconds = page ? Number(page.dataset.durableRefresh) : 0;
 
-  /* What somebody is reading with the keyboard, has opened or has ticked stays as it is. */
+  /* What somebody is reading with the keyboard, or has opened, ticked or scrolled, stays as it is. */
   const isInUse = (part) =>
-    part.contains(document.activeElement) || part.querySelector("details[open], input:checked") !== null;
+    part.contains(document.activeElement) ||
+    part.querySelector("details[open], input:checked") !== null ||
+    part.querySelector(".durable-log-lines")?.scrollTop < -1;
 
   const refresh = async () => {
     if (document.hidden) return seconds;
