@@ -6,8 +6,11 @@ and turn a subclass into the class that its field declares.
 
 from __future__ import annotations
 
+import operator
 import threading
-from types import NoneType, UnionType
+import typing
+from functools import reduce
+from types import GenericAlias, NoneType, UnionType
 from typing import Any, TypeVar, Union, get_args, get_origin
 
 from django_durable.payloads import classes
@@ -22,7 +25,10 @@ EXTRA = "__extra__"  # `model_extra`
 ABSENT = "__absent__"  # the declared attributes that have no value, and must not get their default
 
 CONTAINERS = (list, dict, set, frozenset, tuple)
+# Pydantic creates a different class for each spelling of a type, such as List[int] and list[int].
+TYPING_NAMES = ("List", "Dict", "Set", "FrozenSet", "Tuple", "Union")
 UNION = "|"
+ELLIPSIS = "..."
 
 _rebuild_lock = threading.RLock()
 
@@ -90,7 +96,7 @@ def _get_attributes(model: Any) -> dict[str, Any]:
 
 def _load_model_class(path: Any, types: list[Any]) -> Any:
     kind = _load_type([path, *types])
-    if path == UNION or not is_model(kind):
+    if not (isinstance(kind, type) and is_model(kind)):
         raise ClassChanged(f"{classes.format_path(path)} is no longer a pydantic model")
     if not kind.__pydantic_complete__:
         # Build a deferred schema, as the constructor would. Not every version can do so in two threads.
@@ -145,9 +151,13 @@ def _dump_type(kind: Any) -> list[Any]:
     """Return a class's path, followed by its type arguments in the same form. None is an empty list."""
     if kind is None or kind is NoneType:
         return []
+    if kind is ...:
+        return [ELLIPSIS]
     origin = get_origin(kind)
     arguments = get_args(kind)
-    if origin is Union or origin is UnionType:
+    if origin is Union:
+        return ["Union", *map(_dump_type, arguments)]
+    if origin is UnionType:
         return [UNION, *map(_dump_type, arguments)]
     if origin not in CONTAINERS:
         if not isinstance(kind, type):
@@ -157,7 +167,9 @@ def _dump_type(kind: Any) -> list[Any]:
         arguments = generic.get("args", ())
     if all(isinstance(each, TypeVar) for each in arguments):
         arguments = ()
-    return [classes.get_importable_path(origin), *map(_dump_type, arguments)]
+    is_from_typing = origin in CONTAINERS and not isinstance(kind, type | GenericAlias)
+    path = kind.__name__ if is_from_typing else classes.get_importable_path(origin)
+    return [path, *map(_dump_type, arguments)]
 
 
 def _load_type(stored: Any) -> Any:
@@ -166,8 +178,13 @@ def _load_type(stored: Any) -> Any:
         return None
     path = _expect(str, stored[0])
     arguments = tuple(map(_load_type, stored[1:]))
+    if path == ELLIPSIS:
+        return ...
     if path == UNION:
-        return Union[arguments]  # noqa: UP007
+        return reduce(operator.or_, arguments)
+    if path in TYPING_NAMES:
+        alias = getattr(typing, path)
+        return alias[arguments] if arguments else alias
     kind = classes.find_stored_class(path)
     if not arguments:
         return kind

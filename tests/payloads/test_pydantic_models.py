@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import threading
+import typing
 from datetime import datetime, time, timedelta
 from functools import cached_property
 from ipaddress import ip_address
@@ -123,6 +124,12 @@ def echo(db):
         BOOK,
         Reply[Item](content=BOOK, region="eu"),
         Reply[dict[str, list[Reply[int] | None]]](content={"a": [{"content": 1}, None]}),
+        Reply[int | None](content=1),
+        Reply[tuple[int, ...]](content=(1, 2)),
+        Reply[typing.Optional[str]](content=None),  # noqa: UP045
+        Reply[typing.Dict[str, Any]](content={}),  # noqa: UP006
+        Reply[typing.List](content=[]),  # noqa: UP006
+        RootModel[typing.List[int]]([1]),  # noqa: UP006
         Reply[datetime](content="2030-01-01T10:00:00+02:00"),
         Reply[time](content="10:00:00Z"),
         Reply(content=PostgresDsn("postgres://a.example,b.example/shop")),
