@@ -163,8 +163,8 @@ def _format_log(log: RunLog) -> Iterator[str]:
         yield ""
         yield "log (earlier lines were dropped):" if log.is_truncated else "log:"
     for line in log.lines:
-        first, *rest = line.text.split("\n")
-        yield printable(f"  {format_instant(line.at)}  {line.level:<7}  {first}")
+        first, *rest = line.text.rstrip("\n").split("\n")
+        yield printable(f"  {format_instant(line.at)}  {line.level:<8}  {first}")
         yield from (printable(f"    | {text}") for text in rest)
 
 

@@ -143,7 +143,7 @@ def test_markup_and_control_characters_stay_text(admin_client):
 
     html = admin_client.get(page(run)).text
     assert r"&lt;script&gt;\x1b[2J\x00\u202e\ud800" in html
-    assert r"WARNING  <script>\x1b[2J\x00\u202e\ud800" + "\n    | next" in run_command("show", run.id)
+    assert r"WARNING   <script>\x1b[2J\x00\u202e\ud800" + "\n    | next" in run_command("show", run.id)
 
 
 def redact(value, *, workflow, what, step):

@@ -74,6 +74,7 @@ from django_durable.payloads.errors import Failure
 from django_durable.payloads.model_references import SELECTION
 from django_durable.payloads.serializer import convert_to_json
 from django_durable.registry import workflows
+from django_durable.run_logs import FLUSH_TIMEOUT
 from django_durable.runs import enqueue
 from django_durable.runs.commands import list_follow_ups, read_origin
 from django_durable.runs.headers import read_keep
@@ -253,7 +254,7 @@ class RunPage:
             "buttons": self._list_buttons(),
             "pause_url": self._link_to_pause(),
             "progress": read_progress(run, self.using),
-            "refresh": 0 if run.status in FINAL else REFRESH,
+            "refresh": REFRESH if self._may_still_change() else 0,
             "times": self._list_times(),
             "follow_ups": self._list_follow_ups(),
             "cannot_start_over": describe_refusal("fork", self.facts),
@@ -334,6 +335,11 @@ class RunPage:
         if history.is_whole:
             return sum(call.failed for call in history.calls)
         return int(self._failed_records.count())
+
+    def _may_still_change(self) -> bool:
+        """Return whether the run is unfinished, or has just ended and may have more log lines to come."""
+        history = self._current
+        return self.run.status not in FINAL or history.now - history.end < timedelta(seconds=FLUSH_TIMEOUT)
 
     def _write_headline(self) -> str:
         run, history = self.run, self._current

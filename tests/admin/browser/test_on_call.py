@@ -11,6 +11,7 @@ from django.db.models.functions import Now
 
 from django_durable import Status, control
 from django_durable.admin.runs import detail
+from django_durable.core.record_names import LOG_STREAM
 from django_durable.models import Executor, Message, WorkflowStatus
 from django_durable.payloads.errors import describe
 from django_durable.testing import drain
@@ -194,6 +195,30 @@ def test_an_operator_rejects_the_tool_call_of_an_agent_with_a_reason(hands):
     hands.click("button", "Reject", exact=True)
     hands.sees("ann: Rejected refund")
     assert Message.objects.get(workflow_id="question-1").payload == '"It was used"'
+
+
+def test_a_log_waits_while_it_is_scrolled_up_and_then_catches_up_with_the_ended_run(hands, monkeypatch):
+    def write_line(number):
+        value = f'["INFO", null, "Line {number}"]'
+        run.stream_entries.create(key=LOG_STREAM, position=number, step=0, value=value, written_at=Now())
+
+    monkeypatch.setattr(detail, "REFRESH", 1)
+    monkeypatch.setattr(detail, "FLUSH_TIMEOUT", 0)
+    run = WorkflowStatus.objects.get(pk="export-next")
+    for number in range(60):
+        write_line(number)
+    log = hands.open_run(run.id).page.locator(".durable-log-lines")
+    log.click()
+    log.evaluate("log => log.scrollTo(0, -200)")
+
+    write_line(60)
+    control.cancel(run.id)
+    hands.sees("Cancelled")
+    assert "Line 60" not in log.inner_text()
+
+    log.evaluate("log => log.scrollTo(0, 0)")
+    hands.sees("Line 60")
+    assert log.evaluate("log => log === document.activeElement")
 
 
 def test_a_step_can_be_retried_by_keyboard_and_the_page_shows_the_new_attempt(hands, monkeypatch):
