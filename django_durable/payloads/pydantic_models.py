@@ -96,7 +96,7 @@ def _get_attributes(model: Any) -> dict[str, Any]:
 
 def _load_model_class(path: Any, types: list[Any]) -> Any:
     kind = _load_type([path, *types])
-    if not (isinstance(kind, type) and is_model(kind)):
+    if path in (UNION, ELLIPSIS, *TYPING_NAMES) or not is_model(kind):
         raise ClassChanged(f"{classes.format_path(path)} is no longer a pydantic model")
     if not kind.__pydantic_complete__:
         # Build a deferred schema, as the constructor would. Not every version can do so in two threads.
