@@ -29,11 +29,12 @@ from django_durable.database.statements import ClockTimestamp, text_array
 from django_durable.exceptions import InsideTransaction, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.instrumentation import Span, subscribe
-from django_durable.models import Executor, Queue, StepOutput
+from django_durable.models import Executor, Queue, StepOutput, WorkflowStatus
 from django_durable.models.pause import list_paused_names, read_pauses
 from django_durable.models.sync import create_missing_queues
 from django_durable.runs.caller_context import restored
 from django_durable.runs.writer import Writer
+from django_durable.schedules.firing import NO_SCHEDULES
 from django_durable.testing.clock import find_timers, freeze, inheriting_shift, shift
 from django_durable.worker.maintenance.recovery import requeue_runs
 from django_durable.worker.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
@@ -318,11 +319,12 @@ def _check_queue_names(queues: tuple[str, ...], databases: list[str]) -> None:
 
 
 def _claim_ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[Run]:
-    enqueue_delayed(using)
-    enqueue_woken(using)
-    cancel_overdue(using)
-    while pass_turns(using):
+    if _is_maintenance_due(using):
         enqueue_delayed(using)
+        enqueue_woken(using)
+        cancel_overdue(using)
+        while pass_turns(using):
+            enqueue_delayed(using)
     claimer.identity = replace(claimer.identity, paused=tuple(list_paused_names(read_pauses(using))))
     names = queues or tuple(Queue.objects.using(using).values_list("name", flat=True))
     runs = [run for name in names for run in claimer.claim(name, SLOTS).runs]
@@ -331,10 +333,20 @@ def _claim_ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[
     return runs
 
 
+def _is_maintenance_due(using: str) -> bool:
+    """Return whether a timer has ended or a turn has changed, with the query that a worker uses."""
+    no_cursors = dict.fromkeys(["promotion", "deadline", "expiry", "waking", "schedule", "horizon"])
+    params = {**NO_SCHEDULES, **no_cursors, "first_change": 0}
+    (row,) = statements.fetch("select_next_due_times", params, using)
+    *timers, _schedule, changed_turn, _last_drawn = row
+    return changed_turn is not None or any(seconds is not None and seconds <= 0 for seconds in timers)
+
+
 def _recover_crashed(executor: UUID, using: str) -> None:
     """Recover the runs that `crash_at` left behind, as another worker would."""
-    with transaction.atomic(using=using):
-        requeue_runs(executor, MAX_EXECUTIONS, using, is_simulated=True)
+    if WorkflowStatus.objects.using(using).filter(executor=executor).exists():
+        with transaction.atomic(using=using):
+            requeue_runs(executor, MAX_EXECUTIONS, using, is_simulated=True)
 
 
 @contextmanager

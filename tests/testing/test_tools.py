@@ -11,6 +11,7 @@ import pytest
 from django.core.management import call_command
 from django.db import connection, transaction
 from django.test import TestCase, TransactionTestCase, override_settings
+from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status, arecv, asend, recv, retrieve, send, sleep, step, workflow
 from django_durable.exceptions import (
@@ -41,6 +42,14 @@ HOUR = timedelta(hours=1)
 
 
 class DrainTests(TestCase):
+    def test_a_run_with_one_step_takes_few_queries(self):
+        answer = step(name="answer")(lambda: 42)
+        run = workflow(name="ask")(lambda: answer()).enqueue()
+        with CaptureQueriesContext(connection) as queries:
+            drain()
+        assert run.result() == 42
+        assert len(queries) <= 30
+
     def test_drain_executes_ready_runs_and_the_runs_that_they_enqueue(self):
         @workflow(name="grows")
         def grows(left):
