@@ -44,7 +44,7 @@ EXPECTED_ERRORS = ("CardDeclined", "OutOfStock", "CatalogueChanged", "out of ser
 
 
 def leave_runs(shop: Shop, release: str) -> None:
-    old = extract(shop.files / "old", release, "example_project")
+    old = extract(release, "example_project")
     environ = {
         "PYTHONPATH": os.pathsep.join([str(old), str(old / "example_project")]),
         "DJANGO_SETTINGS_MODULE": "example_project.settings",

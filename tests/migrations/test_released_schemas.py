@@ -31,16 +31,16 @@ call_command("migrate", verbosity=0)
 """
 
 
-def migrate_with_release(scratch, release, folder):
+def migrate_with_release(scratch, release):
     code = MIGRATE.format(database=database(scratch.url))
     environment = {name: value for name, value in os.environ.items() if name != "DJANGO_SETTINGS_MODULE"}
-    subprocess.run([sys.executable, "-c", code], cwd=extract(folder, release), env=environment, check=True)
+    subprocess.run([sys.executable, "-c", code], cwd=extract(release), env=environment, check=True)
 
 
-def test_a_new_database_equals_one_that_was_upgraded_through_every_release(empty, migrated, tmp_path):
+def test_a_new_database_equals_one_that_was_upgraded_through_every_release(empty, migrated):
     new, released = migrated.read_schema(), {}
     for release in LAST_MIGRATIONS:
-        migrate_with_release(empty, release, tmp_path / release)
+        migrate_with_release(empty, release)
         released[release] = empty.read_schema()
     empty.manage("migrate", "durable")
     assert empty.read_schema() == new

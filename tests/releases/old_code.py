@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+import atexit
+import compileall
 import io
+import shutil
 import subprocess
+import tempfile
 import zipfile
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -24,13 +29,20 @@ COMMITS = {
 PREVIOUS = "0.8.0"
 
 
-def extract(folder: Path, release: str = PREVIOUS, *other_paths: str) -> Path:
-    """Write the package and any other paths into a folder. Skip the test if the history lacks them."""
+@cache
+def extract(release: str, *other_paths: str) -> Path:
+    """Return a folder with the package and any other paths. Skip the test if the history lacks them.
+
+    The tests share this folder. It is compiled in advance, so that no worker misses its deadline for that.
+    """
     command = ["git", "-C", str(ROOT), "archive", "--format=zip", COMMITS[release], PACKAGE, *other_paths]
     try:
         archive = subprocess.run(command, capture_output=True, check=True).stdout
     except (FileNotFoundError, subprocess.CalledProcessError):
         pytest.skip(f"needs Git, and a history that includes release {release} ({COMMITS[release]})")
+    folder = Path(tempfile.mkdtemp(prefix=f"durable-{release}-"))
+    atexit.register(shutil.rmtree, folder)
     with zipfile.ZipFile(io.BytesIO(archive)) as files:
         files.extractall(folder)
+    compileall.compile_dir(folder, quiet=1)
     return folder

@@ -64,7 +64,7 @@ def worker(tmp_path):
     def worker(release, *options):
         folder = tmp_path / release
         folder.mkdir(exist_ok=True)
-        environment = environment_with(ROOT if release == TODAY else old_code.extract(folder, release))
+        environment = environment_with(ROOT if release == TODAY else old_code.extract(release))
         command = [sys.executable, "-m", "django", "run_queues", *options]
         log = folder / "log"
         with (
@@ -242,8 +242,8 @@ def test_a_worker_of_release_0_4_skips_a_task_that_needs_a_reused_process(worker
     assert newer.result_now == TODAY
 
 
-def test_the_previous_release_finishes_celery_retries_chains_and_chords_from_the_current_one(tmp_path):
-    old = old_code.extract(tmp_path)
+def test_the_previous_release_finishes_celery_retries_chains_and_chords_from_the_current_one():
+    old = old_code.extract(PREVIOUS)
     with new_database():
         play("begin")
         check_finished(play("finish", old))
@@ -329,7 +329,7 @@ from django_durable import control
 control.cancel("order")
 print(control.resume(["order", "another"]), control.rewind(["order", "another"]))
 """
-    environment = environment_with(old_code.extract(tmp_path))
+    environment = environment_with(old_code.extract(PREVIOUS))
     output = subprocess.check_output(
         [sys.executable, "-c", program], cwd=tmp_path, env=environment, text=True
     )

@@ -50,10 +50,8 @@ print(__version__, run.result_now, *(call["id"] for call in get_event(run, "appr
 """
 
 
-def test_an_agent_run_can_move_between_workers_of_the_previous_and_the_current_release(
-    project, tmp_path_factory
-):
-    old = old_code.extract(tmp_path_factory.mktemp("previous"))
+def test_an_agent_run_can_move_between_workers_of_the_previous_and_the_current_release(project):
+    old = old_code.extract(old_code.PREVIOUS)
     old_path = os.pathsep.join([str(old), project.environment["PYTHONPATH"]])
     project.write("app/workflows.py", WORKFLOWS)
     project.manage("migrate")

@@ -144,8 +144,8 @@ print(sorted(WorkflowStatus.objects.active().values_list("id", flat=True)))
 
 
 @pytest.mark.parametrize("is_encrypted", [False, True], ids=["plain", "encrypted"])
-def test_release_0_8_fails_no_run_however_it_got_a_model(project, tmp_path_factory, is_encrypted):
-    old = old_code.extract(tmp_path_factory.mktemp("previous"), "0.8.0")
+def test_release_0_8_fails_no_run_however_it_got_a_model(project, is_encrypted):
+    old = old_code.extract("0.8.0")
     old_path = os.pathsep.join([str(old), project.environment["PYTHONPATH"]])
     project.write("settings.py", SETTINGS)
     if is_encrypted:

@@ -126,13 +126,12 @@ def fleet(bench: Bench) -> None:
 
 def calls(bench: Bench) -> None:
     count_calls(bench, "checkout", ROOT)
-    with tempfile.TemporaryDirectory() as folder:
-        try:
-            source = old_code.extract(Path(folder))
-        except pytest.skip.Exception as reason:
-            print(f"The comparison {reason}.")
-        else:
-            count_calls(bench, old_code.PREVIOUS, source)
+    try:
+        source = old_code.extract(old_code.PREVIOUS)
+    except pytest.skip.Exception as reason:
+        print(f"The comparison {reason}.")
+    else:
+        count_calls(bench, old_code.PREVIOUS, source)
 
 
 def count_calls(bench: Bench, version: str, source: Path) -> None:
