@@ -92,13 +92,13 @@ def replicate(old, new):
 @pytest.fixture
 def old():
     with closing(Postgres()) as server:
-        yield server.create(wal_level="logical", max_replication_slots=40)
+        yield server.create(migrated=False, wal_level="logical", max_replication_slots=40)
 
 
 @pytest.fixture
 def new():
     with closing(Postgres()) as server:
-        yield server.create(wal_retrieve_retry_interval="100ms")
+        yield server.create(migrated=False, wal_retrieve_retry_interval="100ms")
 
 
 @pytest.fixture

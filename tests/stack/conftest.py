@@ -17,9 +17,15 @@ def cleanup():
 
 
 @pytest.fixture
-def postgres(cleanup):
+def migrated():
+    """Whether `postgres` has the package's tables. A test about migrating overrides this."""
+    return True
+
+
+@pytest.fixture
+def postgres(cleanup, migrated):
     """A new server for this test alone."""
-    return cleanup.enter_context(closing(Postgres())).create()
+    return cleanup.enter_context(closing(Postgres())).create(migrated=migrated)
 
 
 @pytest.fixture
@@ -36,6 +42,6 @@ def start_pgbouncer(cleanup, postgres):
 
 @pytest.fixture
 def project(postgres, tmp_path):
-    """A small project on `postgres`. It is not migrated yet."""
+    """A small project on `postgres`. A test that adds an app with tables has to migrate it."""
     with closing(Project(tmp_path, postgres.url())) as project:
         yield project

@@ -9,7 +9,7 @@ import shutil
 import signal
 import subprocess
 import tempfile
-from contextlib import suppress
+from contextlib import closing, suppress
 from functools import cache
 from pathlib import Path
 
@@ -17,7 +17,7 @@ import psycopg
 from psycopg import sql
 
 from example_project import devdb
-from tests.stack.processes import Process, find_program, free_port, until
+from tests.stack.processes import Process, Project, find_program, free_port, until
 
 
 def _make_folder():
@@ -33,6 +33,18 @@ def _create_template():
     server = Postgres()
     atexit.register(server.close)
     server._create_data()
+    return server.data
+
+
+@cache
+def _create_migrated_template():
+    """Return a data directory that has the package's tables."""
+    server = Postgres()
+    atexit.register(server.close)
+    server.create(migrated=False)
+    with closing(Project(server.folder / "project", server.url())) as project:
+        project.manage("migrate", "--verbosity=0")
+    server.run("pg_ctl", "stop", "-w", "-t", "120", "-D", server.data)
     return server.data
 
 
@@ -64,8 +76,10 @@ class Postgres(Endpoint, devdb.Server):
         devdb.Server.__init__(self, self.folder)
         self.port = free_port()
 
-    def create(self, **settings):
-        subprocess.run(["cp", "-Rp", _create_template(), self.data], check=True)
+    def create(self, *, migrated=True, **settings):
+        """Start a new server. By default, its database `postgres` already has the package's tables."""
+        template = _create_migrated_template() if migrated else _create_template()
+        subprocess.run(["cp", "-Rp", template, self.data], check=True)
         return self.start(
             listen_addresses="127.0.0.1",
             unix_socket_directories="",

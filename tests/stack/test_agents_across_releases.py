@@ -54,7 +54,6 @@ def test_an_agent_run_can_move_between_workers_of_the_previous_and_the_current_r
     old = old_code.extract(old_code.PREVIOUS)
     old_path = os.pathsep.join([str(old), project.environment["PYTHONPATH"]])
     project.write("app/workflows.py", WORKFLOWS)
-    project.manage("migrate")
 
     def take_turn(approvals, **environment):
         return project.python(TURN.format(approvals=approvals), **environment).splitlines()[-1].split()

@@ -34,7 +34,6 @@ def deploy(project):
     def deploy(source, *options):
         project.write("notes", "")
         project.write("app/workflows.py", PRELUDE + dedent(source))
-        project.manage("migrate")
         return project.worker(*options)
 
     return deploy
@@ -344,7 +343,6 @@ class TestLocks:
 
     def test_drain_returns_although_a_task_polls_under_a_limiter_forever(self, project, check):
         project.write("app/workflows.py", PRELUDE + LOCKS + "lock_waits.LOCK_WAIT = 3")
-        project.manage("migrate")
         check("""
             from django_durable.testing import drain
 

@@ -131,7 +131,10 @@ FAILED = {"outcomes": ["TenantNotFound"], "public": ["public"]}
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory):
     folder = tmp_path_factory.mktemp("shop")
-    with closing(Postgres()) as postgres, closing(Project(folder, postgres.create().url())) as project:
+    with (
+        closing(Postgres()) as postgres,
+        closing(Project(folder, postgres.create(migrated=False).url())) as project,
+    ):
         project.write("settings.py", SETTINGS)
         project.write("settings.py", 'DURABLE = {"CONTEXT": [HOOK]}\nCELERY_WORKER_CONCURRENCY = 2')
         add_celery(project)

@@ -211,5 +211,4 @@ def test_a_running_worker_does_not_need_the_packages_files(shop, arguments):
 @pytest.mark.skipif(django.VERSION >= (6,), reason="Django 6.0 has its own setting TASKS")
 def test_a_worker_starts_although_the_tasks_setting_is_for_something_else(project):
     project.write("settings.py", 'import sys; sys.modules["django_tasks"] = None; TASKS = {"cleanup": {}}')
-    project.manage("migrate")
     assert "Started worker" in project.manage("run_queues", "--burst")

@@ -81,7 +81,6 @@ WORKFLOWS = """
 def project(project, postgres):
     project.write("app/workflows.py", WORKFLOWS)
     project.write("settings.py", "DURABLE = {'LEASE': 2, 'POLL_INTERVAL': 0.2, 'MAX_RECOVERY_ATTEMPTS': 2}")
-    project.manage("migrate")
     postgres.query("CREATE TABLE ledger (entry int)")
     return project
 

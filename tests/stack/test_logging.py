@@ -81,7 +81,6 @@ def project(project):
     project.write("settings.py", SETTINGS)
     project.write("handlers.py", HANDLERS)
     project.write("app/workflows.py", WORKFLOWS)
-    project.manage("migrate")
     return project
 
 

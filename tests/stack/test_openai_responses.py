@@ -66,7 +66,6 @@ assert replayed == (responses, describe(responses), City(name="Paris")), replaye
 
 def test_a_fresh_worker_replays_equal_responses_without_another_request(project):
     project.write("app/workflows.py", WORKFLOWS)
-    project.manage("migrate")
     project.python("from app.workflows import research; research.using(id='run').enqueue()")
     assert project.manage("run_queues", "--burst").count("requested /") == 5
     project.python("from django_durable import send; send('run', None)")

@@ -86,7 +86,6 @@ def test_session_settings_are_reset_between_runs_behind_a_pooler(
     postgres, project, start_pgbouncer, mode, isolated
 ):
     project.write("app/workflows.py", SESSIONS)
-    project.manage("migrate")
     postgres.set("timezone", "Asia/Kolkata")
     postgres.query("CREATE FUNCTION configure(text, text) RETURNS text RETURN set_config($1, $2, false)")
     project.python(f"""

@@ -347,7 +347,6 @@ def test_autoreload_works_with_workflows_that_read_stdin_and_use_process_pools(p
 
 
 def test_a_burst_worker_fails_if_its_child_processes_cannot_start(project):
-    project.manage("migrate")
     with socket.create_server(("127.0.0.1", 0)) as taken:
         worker = project.worker("--burst", "--processes=2", f"--metrics-port={taken.getsockname()[1]}")
         assert worker.wait() == 1

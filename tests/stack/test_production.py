@@ -42,6 +42,7 @@ class Order(NamedTuple):
 
 
 @pytest.mark.timeout(size(900, thorough=3600))
+@pytest.mark.parametrize("migrated", [False])
 def test_a_mixed_workload_survives_failovers(cleanup, postgres, tmp_path):
     shop = Deployment(cleanup, postgres, tmp_path).start()
     orders = []

@@ -66,7 +66,6 @@ def test_a_database_restart_does_not_repeat_a_step_that_reported_progress_or_enq
 ):
     project.write("app/workflows.py", WORKFLOWS)
     project.write("calls", "")
-    project.manage("migrate")
     if has_slow_writes:
         postgres.query(SLOW_WRITES)
         project.write("slow", "")
@@ -97,7 +96,6 @@ def test_a_database_restart_does_not_repeat_a_step_that_reported_progress_or_enq
 
 def test_an_enqueue_in_a_step_does_not_wait_for_the_progress_of_another_run(project, postgres):
     project.write("app/workflows.py", WORKFLOWS)
-    project.manage("migrate")
     postgres.query(SLOW_WRITES)
     project.write("slow", "")
     project.python("from app.workflows import report\nreport.enqueue('alone')\nreport.enqueue('silent')")

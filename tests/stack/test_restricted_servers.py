@@ -41,6 +41,7 @@ def test_the_warning_about_missing_connections_accounts_for_those_used_by_other_
     assert "missing" in shop.manage("run_queues", "--burst")
 
 
+@pytest.mark.parametrize("migrated", [False])
 def test_a_migration_that_timed_out_while_building_an_index_can_be_repeated(postgres, project):
     invalid = "SELECT count(*) FROM pg_index WHERE NOT indisvalid"
     project.manage("migrate", "durable")  # Django reaches a replaced migration only by going back.

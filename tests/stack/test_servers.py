@@ -20,7 +20,6 @@ def test_promoting_a_replica_loses_the_commits_made_after_its_replication_was_st
 
 
 def test_a_replica_takes_over_the_address_of_a_frozen_primary(postgres, replica, project):
-    project.manage("migrate")
     replica.hold_back()
     postgres.freeze()
 

@@ -235,7 +235,10 @@ report(None)
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory):
     folder = tmp_path_factory.mktemp("shop")
-    with closing(Postgres()) as postgres, closing(Project(folder, postgres.create().url())) as project:
+    with (
+        closing(Postgres()) as postgres,
+        closing(Project(folder, postgres.create(migrated=False).url())) as project,
+    ):
         project.write("settings.py", SETTINGS)
         add_celery(project)
         project.write("settings.py", MORE_SETTINGS)

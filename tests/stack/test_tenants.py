@@ -224,7 +224,10 @@ for schema in {SCHEMAS}:
 def shop(tmp_path_factory):
     """The project of the guide. The only note of each schema holds that schema's name."""
     folder = tmp_path_factory.mktemp("shop")
-    with closing(Postgres()) as postgres, closing(Project(folder, postgres.create().url())) as project:
+    with (
+        closing(Postgres()) as postgres,
+        closing(Project(folder, postgres.create(migrated=False).url())) as project,
+    ):
         project.write("settings.py", SETTINGS)
         project.write("shop/__init__.py", "")
         project.write("shop/context.py", COPIED_HOOK)

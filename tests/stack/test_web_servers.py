@@ -96,10 +96,8 @@ def get(port):
 @pytest.mark.parametrize("name", SERVERS)
 def test_a_worker_in_a_web_server_finishes_its_current_run_when_the_server_gets_sigterm(site, postgres, name):
     site.python("""
-        from django.core.management import call_command
         from app.workflows import invoice
 
-        call_command("migrate")
         invoice.enqueue()
     """)
     port = free_port()

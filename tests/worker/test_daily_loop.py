@@ -93,12 +93,9 @@ LOGGERS = {
 
 
 @pytest.fixture(scope="module")
-def server(tmp_path_factory):
+def server():
     with closing(Postgres()) as postgres:
-        postgres.create()
-        with closing(Project(tmp_path_factory.mktemp("project"), postgres.url())) as project:
-            project.manage("migrate")
-        yield postgres
+        yield postgres.create()
 
 
 @pytest.fixture

@@ -65,7 +65,6 @@ def project(server, tmp_path):
         project.environment |= {"PYTHONBREAKPOINT": "", "TERM": "dumb"}
         project.write("settings.py", "DEBUG = True")
         project.write("app/workflows.py", CODE)
-        project.manage("migrate")
         server.query("TRUNCATE durable_workflow_status CASCADE")
         server.query("SELECT durable_enqueue('fulfil')")
         yield project
