@@ -42,6 +42,7 @@ SLOW = (
     # Many processes, or workers that wait for leases and timeouts. The quick stage keeps one kill.
     "celery_adapter/test_workers.py",
     "claims/test_server_crash.py",
+    "combinations/",
     "lifecycle/test_agents.py",
     "lifecycle/test_asyncio_programs.py",
     "lifecycle/test_edited_limits.py",

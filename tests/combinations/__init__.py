@@ -7,7 +7,7 @@ that nothing overlapped, and that the run ended without holding up others.
     pytest tests/combinations                   # runs the whole table
     python -m tests.combinations "bulk cancel"  # prints the workers' log and the problems of each feature
 
-The quick stage plays only the bulk cancel. Set `WORKER_POOL` to `prefork` or `threads` to choose how the
+All of the table belongs to the slow stage. Set `WORKER_POOL` to `prefork` or `threads` to choose how the
 Celery tasks run.
 
 To add a feature, write its workflow in `workflows.py` and list it in `FEATURES` in `features.py`.

@@ -11,8 +11,6 @@ import pytest
 
 from tests.meta.tree import ROOT
 
-QUICK_EVENT = "bulk cancel"  # The others belong to the slow stage.
-
 
 @cache
 def run_scenario(*arguments):
@@ -25,9 +23,7 @@ def get_cells():
     listing = run_scenario()
     assert listing.returncode == 0, listing.stderr
     for event, feature, reason_to_skip in json.loads(listing.stdout):
-        marks = [] if event == QUICK_EVENT else [pytest.mark.slow]
-        if reason_to_skip:
-            marks.append(pytest.mark.skip(reason=f"does not apply: {reason_to_skip}"))
+        marks = [pytest.mark.skip(reason=f"does not apply: {reason_to_skip}")] if reason_to_skip else []
         yield pytest.param(event, feature, marks=marks, id=f"{event}: {feature}")
 
 
