@@ -6,6 +6,7 @@ import gc
 import os
 import signal
 from collections.abc import Callable, Generator, Iterator
+from contextvars import copy_context
 from pathlib import Path
 from typing import Any
 
@@ -83,6 +84,16 @@ def pytest_collection() -> Generator[None, object, object]:
         gc.collect()
         gc.freeze()
         gc.enable()
+
+
+def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool:
+    """Run each test and its fixtures in a copy of the context.
+
+    Django leaves a context variable behind for each URL resolver and for some changed settings. They would
+    add up to thousands, which asgiref copies for every call.
+    """
+    runner = item.config.pluginmanager.get_plugin("runner")
+    return copy_context().run(runner.pytest_runtest_protocol, item, nextitem)
 
 
 @pytest.fixture(scope="session", autouse=True)

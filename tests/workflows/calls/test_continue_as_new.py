@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-from contextvars import Context
 
 import pytest
 from django.db import connection
@@ -139,18 +138,15 @@ def test_the_query_count_of_handling_a_message_does_not_grow_with_waiting_asynci
     async def body():
         return await asyncio.gather(*[arecv(f"{number}") for number in range(branches)])
 
-    # Django leaves a context variable behind for each URL resolver and for some changed settings. After
-    # thousands of tests, asgiref would spend minutes on copying them for these calls.
-    context = Context()
     run = body.enqueue()
-    context.run(drain)
+    drain()
     send(run, "first", "0")
-    context.run(drain)
+    drain()
     with CaptureQueriesContext(connection) as sent:
         send(run, "second", "1")
-        context.run(drain)
+        drain()
     assert 0 < len(sent) < 100
     for number in range(2, branches):
         send(run, number, f"{number}")
-    context.run(drain)
+    drain()
     assert run.result() == ["first", "second", *range(2, branches)]
