@@ -19,6 +19,7 @@ from tests.benchmarks.pinned import end, hold_snapshot
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.races.stage import held
 from tests.support.reads import count_buffers
+from tests.support.sizes import size
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -171,5 +172,5 @@ def test_the_cost_of_a_claim_does_not_grow_with_the_due_runs(
                 end(taken)
         return median(costs)
 
-    few, many = measure(1_000), measure(100_000)
+    few, many = measure(1_000), measure(size(40_000, thorough=100_000))
     assert many <= 3 * few

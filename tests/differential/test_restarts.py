@@ -6,9 +6,11 @@ import json
 
 import pytest
 
+from tests.support.sizes import size
+
 pytestmark = pytest.mark.slow
 
-CANVASES, RESTARTS = 300, 5
+CANVASES, RESTARTS = size((180, 3), thorough=(300, 5))
 FAILING = 5  # Each fifth canvas has a task that fails.
 SEND = f"""
 from tests.differential.scenarios import Case

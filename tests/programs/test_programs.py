@@ -37,7 +37,7 @@ def check(trials, seeds):
 
 
 def test_a_few_programs_end_as_predicted(trials):
-    check(trials, range(40))
+    check(trials, range(size(15, thorough=100)))
 
 
 @pytest.mark.slow

@@ -32,11 +32,12 @@ from django_durable.worker.options import WorkerOptions
 from django_durable.worker.services import maintenance, poller, timing
 from django_durable.worker.signals import Wakeup
 from django_durable.worker.worker import WorkerThreads
+from tests.support.sizes import size
 from tests.support.throttles import allow_notifications
 from tests.support.waiting import LONGEST, until
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
-ROUNDS = 100
+ROUNDS = size(30, thorough=100)
 NEVER = 3600.0
 MOMENT = 0.01
 

@@ -8,8 +8,10 @@ from django_durable import arecv, recv, send, step, workflow
 from django_durable.testing import drain
 from django_durable.workflows.runtime import guards
 from tests.support.parents import WAYS, start_parent
+from tests.support.sizes import size
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+LONG = size(50, thorough=guards.LONG_HISTORY)
 
 
 @step
@@ -35,9 +37,17 @@ async def async_loop(steps, waits):
 
 @pytest.mark.parametrize(
     ("loop", "steps", "waits", "expected"),
-    [(sync_loop, 1001, 4, 1), (async_loop, 1001, 4, 1), (sync_loop, 1001, 1, 0), (sync_loop, 990, 4, 0)],
+    [
+        (sync_loop, LONG + 1, 4, 1),
+        (async_loop, LONG + 1, 4, 1),
+        (sync_loop, LONG + 1, 1, 0),
+        (sync_loop, LONG - 10, 4, 0),
+    ],
 )
-def test_only_a_long_history_that_is_replayed_repeatedly_gets_a_warning(caplog, loop, steps, waits, expected):
+def test_only_a_long_history_that_is_replayed_repeatedly_gets_a_warning(
+    caplog, monkeypatch, loop, steps, waits, expected
+):
+    monkeypatch.setattr(guards, "LONG_HISTORY", LONG)
     run = loop.enqueue(steps, waits)
     drain()
     for _ in range(waits):
