@@ -13,6 +13,7 @@ from __future__ import annotations
 import json
 import math
 import re
+from collections import defaultdict
 from datetime import date
 from decimal import Decimal
 from types import BuiltinFunctionType, FunctionType, MethodType, ModuleType
@@ -153,19 +154,20 @@ class _Size:
         if self.limit is not None and self.total > self.limit + MARGIN:
             raise PayloadTooLarge(self.where, self.total, self.limit)
 
-    def add_members(self, members: list[Any], kinds: set[type]) -> None:
+    def add_members(self, keys: list[str], members: dict[type, list[Any]]) -> None:
         """Add the estimated JSON size of a container's items to the total, skipping nested containers."""
-        for kind in kinds & SINGLE:  # `kinds` has the types of the members.
-            same = members if len(kinds) == 1 else [member for member in members if type(member) is kind]
+        size = sum(map(len, keys))
+        for kind, same in members.items():
             if kind in (str, bytes, bytearray):
-                self.add(sum(map(len, same)))
+                size += sum(map(len, same))
             elif kind is int:
-                self.add(sum(map(int.bit_length, same)) // 4)
+                size += sum(map(int.bit_length, same)) // 4
             elif kind is Decimal:
                 for number in same:
                     self.add(TAG_SIZE + len(str(number)))
-            else:
-                self.add(len(same) * (len("0.0") if kind in SCALARS else TAG_SIZE))
+            elif kind in SINGLE:
+                size += len(same) * (len("0.0") if kind in SCALARS else TAG_SIZE)
+        self.add(size)
 
 
 class _Builder:
@@ -455,11 +457,23 @@ def _check_plain(value: Any, size: _Size) -> bool:
             members += container.values() if is_dict else container
         if not TEXT.issuperset(map(type, keys)):
             return False
-        kinds = set(map(type, members))
+        by_type = _group_by_type(members)
         if size.limit is not None:
-            size.add(sum(map(len, keys)))
-            size.add_members(members, kinds)
-        if kinds <= SINGLE:
+            size.add_members(keys, by_type)
+        level = []
+        for kind, same in by_type.items():
+            if kind not in SINGLE:
+                level += same
+        if not level:
             return True
-        level = [member for member in members if type(member) not in SINGLE]
     return False
+
+
+def _group_by_type(values: list[Any]) -> dict[type, list[Any]]:
+    kinds = set(map(type, values))
+    if len(kinds) == 1:  # Most long lists need no sorting.
+        return {kinds.pop(): values}
+    groups = defaultdict(list)
+    for value in values:
+        groups[type(value)].append(value)
+    return groups

@@ -54,7 +54,7 @@ def read_keep(headers: Mapping[str, Any]) -> timedelta | None:
 
 
 def build_about_headers(options: Options) -> dict[str, Any]:
-    keys = build_row_keys(options.about)
+    keys = () if options.about is None else build_row_keys(options.about)
     return {ABOUT_HEADER: keys, FORMAT_HEADER: ABOUT_FORMAT} if keys else {}
 
 
@@ -71,8 +71,12 @@ def merge_headers(*parts: Mapping[str, Any]) -> dict[str, Any]:
 
     The exception is `min_format`, which keeps older workers from claiming the run: its highest value wins.
     """
-    headers = {key: value for part in parts for key, value in part.items()}
-    formats = [part[FORMAT_HEADER] for part in parts if part.get(FORMAT_HEADER)]
+    headers: dict[str, Any] = {}
+    formats = []
+    for part in parts:
+        headers.update(part)
+        if part.get(FORMAT_HEADER):
+            formats.append(part[FORMAT_HEADER])
     if TENANT_HOOK in headers:
         formats.append(TENANT_FORMAT)
     if formats:
@@ -130,7 +134,9 @@ def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None
     if options.queue is not None and (using := routed(queue)) is not None:
         require_queue_in(using, options.queue, SAME_DATABASE)
     columns = {
-        name: in_seconds(getattr(options, name)) for name in list_options(CreatedVia.HANDLER, Storage.COLUMN)
+        name: in_seconds(value)
+        for name in list_options(CreatedVia.HANDLER, Storage.COLUMN)
+        if (value := getattr(options, name))
     }
     headers = build_option_headers(options, CreatedVia.HANDLER)
     headers |= build_handler_headers(handler.on_failure, options.queue or queue)

@@ -55,6 +55,7 @@ from django_durable.tasks.declaration import (
     check_options,
     check_values,
     get_limits,
+    get_own_options,
     list_row_keys,
     name_arguments,
 )
@@ -179,10 +180,11 @@ class DurableBackend(BaseBackend):
         from django_durable.workflows.calls.task_calls import unrecorded_in_task_transaction
 
         call = self.prepare_call(task, args, kwargs)
-        if self.option(task, "unique") is True:
+        given = self._merge_options(task)
+        if given.get("unique") is True:
             check_storable(call)  # Refuse arguments that can't be stored before they are hashed.
-        ids, hashes = self.identify_call(task, call.args, call.kwargs)
-        options = self._build_options(task, call.args, call.kwargs, ids)
+        ids, hashes = self.identify_call(task, call.args, call.kwargs) if "unique" in given else ([], [])
+        options = self._build_options(task, given, call.args, call.kwargs, ids)
         warn_if_thread_of_body()
         if is_plain_call():
             return storage.enqueue_directly(self, task, call, options, ids, hashes)
@@ -229,15 +231,19 @@ class DurableBackend(BaseBackend):
 
     def option(self, task: AnyTask, name: str) -> Any:
         """Return a backend-specific option from the task, or else from OPTIONS in the settings."""
-        own = getattr(task, name, None)
-        return self.options.get(name) if own is None else own
+        return self._merge_options(task).get(name)
+
+    def _merge_options(self, task: AnyTask) -> dict[str, Any]:
+        return {**self.options, **get_own_options(task)}
 
     def get_retry_options(self, task: AnyTask) -> dict[str, Any]:
-        return {name: self.option(task, name) for name in RETRIES}
+        given = self._merge_options(task)
+        return {name: given.get(name) for name in RETRIES}
 
     def get_run_options(self, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> Options:
         """Return the enqueue options for one call of the task."""
-        return self._build_options(task, args, kwargs, self.identify_call(task, args, kwargs)[0])
+        ids, _hashes = self.identify_call(task, args, kwargs)
+        return self._build_options(task, self._merge_options(task), args, kwargs, ids)
 
     def identify_call(
         self, task: AnyTask, args: list[Any], kwargs: dict[str, Any]
@@ -263,29 +269,29 @@ class DurableBackend(BaseBackend):
         return key
 
     def _build_options(
-        self, task: AnyTask, args: list[Any], kwargs: dict[str, Any], ids: list[str]
+        self, task: AnyTask, given: dict[str, Any], args: list[Any], kwargs: dict[str, Any], ids: list[str]
     ) -> Options:
+        timeout = self._get_run_timeout(task) if "timeout" in given else None
+        plain = map(given.get, PLAIN_OPTIONS)
         try:
-            options = _create_shared_options(
-                queue=task.queue_name,
-                priority=int(task.priority),
-                timeout=self._get_run_timeout(task),
-                **{name: self.option(task, name) for name in PLAIN_OPTIONS},
-            )
+            options = _create_shared_options(task.queue_name, int(task.priority), timeout, *plain)
         except TypeError:  # The cache rejects an unhashable value without naming its option.
             self._check_defaults()
             raise
-        per_call = {
-            "id": self._generate_id(),
-            "run_at": None if task.run_after is None else aware(task.run_after),
-            "about": list_row_keys(task, args, kwargs) or None,
-            "limit_key": self._fill_key(task, "limit_key", args, kwargs),
-            "partition_key": self._fill_key(task, "partition_key", args, kwargs),
-        }
+        changes: dict[str, Any] = {}
+        if self._id_function is not None:
+            changes["id"] = str(self._id_function())
+        if task.run_after is not None:
+            changes["run_at"] = aware(task.run_after)
+        if about := list_row_keys(task, args, kwargs):
+            changes["about"] = about
+        for name in ("limit_key", "partition_key"):
+            if name in given:
+                changes[name] = self._fill_key(task, name, args, kwargs)
         if ids:
-            per_call["deduplication_id"] = ids[0]
-            per_call["on_duplicate"] = self.option(task, "on_duplicate")
-        changes = {name: value for name, value in per_call.items() if value is not None}
+            changes["deduplication_id"] = ids[0]
+            if given.get("on_duplicate") is not None:
+                changes["on_duplicate"] = given["on_duplicate"]
         return options.changed(**changes) if changes else options
 
     def _get_run_timeout(self, task: AnyTask) -> Any:
@@ -298,9 +304,6 @@ class DurableBackend(BaseBackend):
         if self.options.get("isolated"):  # The task has opted out of the project's limits.
             return getattr(task, "timeout", None)
         return self.option(task, "timeout")
-
-    def _generate_id(self) -> str | None:
-        return None if self._id_function is None else str(self._id_function())
 
     @cached_property
     def _id_function(self) -> Callable[[], object] | None:
@@ -319,9 +322,10 @@ class DurableBackend(BaseBackend):
 
 
 @lru_cache(typed=True)
-def _create_shared_options(**values: Any) -> Options:
+def _create_shared_options(queue: str, priority: int, timeout: Any, *plain: Any) -> Options:
     """Return the options that all calls of a task share. They are cached, because validating them is slow."""
-    return Options(on_duplicate="return_existing", **values)
+    values = dict(zip(PLAIN_OPTIONS, plain, strict=True))
+    return Options(on_duplicate="return_existing", queue=queue, priority=priority, timeout=timeout, **values)
 
 
 def _unknown_option(alias: str, name: str) -> checks.CheckMessage:

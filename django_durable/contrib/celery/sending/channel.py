@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import operator
 from collections import deque
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -30,6 +31,8 @@ NOT_A_TASK = "Only Celery's tasks can be sent, and task_protocol must be 2. Othe
 NO_EVENTS = "Celery's events are dropped, because nothing can receive them. Use the admin instead of Flower."
 
 logger = logging.getLogger("django_durable.celery")
+
+_call_from_anywhere = allow_on_event_loop(operator.call)
 
 # The replies to remote commands, by queue. Celery sends a command and reads them on different connections.
 _replies: dict[str, deque[dict[str, Any]]] = {}
@@ -67,8 +70,8 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         self._declared: set[Any] = set()  # the app's queues whose bindings this channel has made
 
     def basic_publish(self, message: dict[str, Any], exchange: str, routing_key: str, **_: Any) -> None:
-        publish = allow_on_event_loop(integration.bind_request_tenants(self._publish))
-        publish(message, exchange, routing_key)
+        publish = integration.bind_request_tenants(self._publish)
+        _call_from_anywhere(publish, message, exchange, routing_key)
 
     def _publish(self, message: dict[str, Any], exchange: str, routing_key: str) -> None:
         if "task" in message["headers"]:
