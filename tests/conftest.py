@@ -108,6 +108,12 @@ def _signals_as_in_a_terminal() -> None:
 
 
 @pytest.fixture(scope="session", autouse=True)
+def _no_inherited_options() -> None:
+    """Keep the options of this run, such as its report's path, from a pytest that a test starts."""
+    os.environ.pop("PYTEST_ADDOPTS", None)
+
+
+@pytest.fixture(scope="session", autouse=True)
 def _no_autovacuum() -> None:
     """Turn autovacuum off on the suite's own server, where it would change plans and statistics at random."""
     if "SERVER_MADE_FOR" in os.environ:
