@@ -16,6 +16,7 @@ BENCHMARKS = (
     "children",
     "claim",
     "cost",
+    "enqueue",
     "fleet",
     "growth",
     "isolation",
@@ -50,8 +51,8 @@ def main() -> None:
     if given.benchmark == "servers":
         os.environ["SECOND_DATABASE_URL"] = server.start(given.postgres)
         os.environ["DJANGO_SETTINGS_MODULE"] = "tests.benchmarks.servers_settings"
-    if given.benchmark == "cost":
-        os.environ["DJANGO_SETTINGS_MODULE"] = "tests.benchmarks.cost.settings"
+    if given.benchmark in ("cost", "enqueue"):
+        os.environ["DJANGO_SETTINGS_MODULE"] = f"tests.benchmarks.{given.benchmark}.settings"
     set_up()
     benchmark = import_module(f"tests.benchmarks.{given.benchmark}")
     sizes: dict[str, object] = {"sizes": (given.rows,)} if given.rows else {}
