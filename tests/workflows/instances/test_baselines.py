@@ -214,7 +214,7 @@ def test_each_json_field_has_its_own_checksum(execute, create_model):
 
 
 @pytest.mark.parametrize(("plain", "json"), [(19, 0), (8, 3)])
-def test_a_row_takes_at_most_350_more_bytes_in_a_run(create_model, plain, json):
+def test_a_row_takes_no_more_memory_in_a_run_than_the_manual_says(create_model, plain, json):
     def measure():
         model.objects.first()
         gc.collect()
@@ -235,4 +235,5 @@ def test_a_row_takes_at_most_350_more_bytes_in_a_run(create_model, plain, json):
     outside = measure()
     run = workflow(measure).enqueue()
     drain()
-    assert 8 * (plain + json) < run.result() - outside <= 350
+    documented = 200 + 8 * (plain + 1) + 64 * json  # in limitations.md; the primary key is a column too
+    assert 8 * (plain + json) < run.result() - outside <= documented
