@@ -24,6 +24,7 @@ from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.replay.timers import describe_site
 from django_durable.workflows.runtime import guards
 from django_durable.workflows.runtime.context import function_here
+from django_durable.workflows.runtime.own_code import is_own_code
 from django_durable.workflows.runtime.tasks import CountingTaskFactory, Work, create_task
 from django_durable.workflows.runtime.threads import TrackedThreads, wait_uncancellable
 
@@ -95,7 +96,7 @@ class WorkflowLoop(compat.PolicyIndependentLoop):
             return super().call_at(when, callback, *args, context=context)
         function, caller = compat.find_asyncio_caller(inspect.currentframe())
         # A library that calls this method itself, as anyio does, compares the deadline with the clock again.
-        if not function and caller is not None and not guards.is_own_code(caller):
+        if not function and caller is not None and not is_own_code(caller):
             guards.warn_about_deadline(run, caller)
             return super().call_at(when, callback, *args, context=context)
         if when - self.time() > LONGEST_TIMER:

@@ -15,12 +15,10 @@ import inspect
 import json
 import logging
 import re
-import sysconfig
 import threading
 from collections.abc import Callable, Coroutine, Iterable
 from contextlib import suppress
 from functools import lru_cache, partial
-from pathlib import PurePath
 from types import CodeType, FrameType
 from typing import Any, TypeVar
 from weakref import ref
@@ -43,6 +41,7 @@ from django_durable.workflows.runtime.context import (
     enclosing_workflow,
     function_here,
 )
+from django_durable.workflows.runtime.own_code import is_own_code
 from django_durable.workflows.state.activity import AwaitableCall
 
 C = TypeVar("C", bound=Coroutine[Any, Any, Any])
@@ -63,10 +62,7 @@ THREAD_ENTRIES = {
     "django_durable.worker.pool.threads",
     "django_durable.workflows.runtime.hosting",
 }
-NOT_THE_PROJECT = {"asgiref", "django", "django_durable"}  # even if they are installed from a checkout
 THREAD_CALLERS = (__name__, "django_durable.workflows.runtime.event_loop", "asyncio.", "asgiref.sync")
-PYTHON_FOLDERS = (sysconfig.get_path("stdlib"), "<frozen ")
-LIBRARY_FOLDERS = {"site-packages", "dist-packages"}
 UNKNOWN_LINE = "by an async call"
 WRITES_AGAIN = (
     "Run %s %s writes to the database outside of a step (%s). The write is repeated after "
@@ -241,22 +237,6 @@ def find_project_line(frames: Iterable[FrameType]) -> str:
         if is_own_code(frame):
             return f"{frame.f_code.co_filename}:{frame.f_lineno}"
     return ""
-
-
-def is_own_code(frame: FrameType) -> bool:
-    """Return whether the frame belongs to the project, and not to Python or an installed library."""
-    package = compat.get_module_name(frame).partition(".")[0]
-    if package in NOT_THE_PROJECT:
-        return False
-    if not _is_installed(frame.f_code.co_filename):
-        return True
-    context = enclosing_workflow()  # The project may have been installed too.
-    return context is not None and package == workflows.get(context.run.name).origin.partition(".")[0]
-
-
-@lru_cache(maxsize=1024)
-def _is_installed(path: str) -> bool:
-    return path.startswith(PYTHON_FOLDERS) or not LIBRARY_FOLDERS.isdisjoint(PurePath(path).parts)
 
 
 def warn_about_thread() -> None:

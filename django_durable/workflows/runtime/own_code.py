@@ -1,0 +1,36 @@
+"""Tells the project's code from that of Python and installed libraries.
+
+The answer decides whether `event_loop` records a timer of `call_later()` or `call_at()`, so changing it
+changes how stored runs are replayed. To adjust a warning, change `guards` instead.
+"""
+
+from __future__ import annotations
+
+import sysconfig
+from functools import lru_cache
+from pathlib import PurePath
+from types import FrameType
+
+from django_durable import compat
+from django_durable.registry import workflows
+from django_durable.workflows.runtime.context import enclosing_workflow
+
+NOT_THE_PROJECT = {"asgiref", "django", "django_durable"}  # even if they are installed from a checkout
+PYTHON_FOLDERS = (sysconfig.get_path("stdlib"), "<frozen ")
+LIBRARY_FOLDERS = {"site-packages", "dist-packages"}
+
+
+def is_own_code(frame: FrameType) -> bool:
+    """Return whether the frame belongs to the project, and not to Python or an installed library."""
+    package = compat.get_module_name(frame).partition(".")[0]
+    if package in NOT_THE_PROJECT:
+        return False
+    if not _is_installed(frame.f_code.co_filename):
+        return True
+    context = enclosing_workflow()  # The project may have been installed too.
+    return context is not None and package == workflows.get(context.run.name).origin.partition(".")[0]
+
+
+@lru_cache(maxsize=1024)
+def _is_installed(path: str) -> bool:
+    return path.startswith(PYTHON_FOLDERS) or not LIBRARY_FOLDERS.isdisjoint(PurePath(path).parts)
