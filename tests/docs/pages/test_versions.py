@@ -5,7 +5,7 @@ from unittest.mock import Mock
 import pytest
 from django.core.management import CommandError, call_command
 
-from django_durable import send
+from django_durable import continue_as_new, patch, recv, send, workflow
 from django_durable.testing import drain
 from tests.docs.blocks import blocks
 from tests.support.declarations import undeclare
@@ -61,6 +61,21 @@ def test_a_step_guarded_by_patch_is_called_only_in_new_runs(page, old_run):
     assert page.replay.fits
     assert finish(old_run, page.fulfil.enqueue(2)) == {"SUCCESS"}
     page.fraud.check.assert_called_once_with(2)
+
+
+def test_a_run_that_a_patch_restarts_finishes_although_durable_replay_rejects_it(old_run, capsys):
+    undeclare("shop.workflows.fulfil")
+
+    @workflow(name="shop.workflows.fulfil")
+    def fulfil(order_id):
+        if not patch("new loop"):
+            continue_as_new(order_id)
+        recv("packed")
+
+    with pytest.raises(CommandError):
+        call_command("durable_replay", "--unfinished")
+    assert "the history continues with 'charge', but the code ends" in capsys.readouterr().out
+    assert finish(old_run) == {"SUCCESS"}
 
 
 def test_the_fork_example_moves_an_unfinished_run_to_the_new_app_version(page, old_run):
