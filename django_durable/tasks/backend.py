@@ -55,7 +55,6 @@ from django_durable.tasks.declaration import (
     check_options,
     check_values,
     get_limits,
-    get_own_options,
     list_row_keys,
     name_arguments,
 )
@@ -234,7 +233,11 @@ class DurableBackend(BaseBackend):
         return self._merge_options(task).get(name)
 
     def _merge_options(self, task: AnyTask) -> dict[str, Any]:
-        return {**self.options, **get_own_options(task)}
+        options = dict(self.options)
+        for name in OWN_OPTIONS:
+            if (own := getattr(task, name, None)) is not None:
+                options[name] = own
+        return options
 
     def get_retry_options(self, task: AnyTask) -> dict[str, Any]:
         given = self._merge_options(task)

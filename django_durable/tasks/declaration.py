@@ -195,7 +195,7 @@ class DurableTask(TaskFields[P, R]):
     # An option that is None falls back to the backend's OPTIONS, and then to no retries, timeout or key.
 
     do_not_call_in_templates = True
-    _own_options: dict[str, Any] | None = None  # set once check_options() has accepted them
+    _is_checked = False  # whether check_options() has accepted the task
 
     def __post_init__(self) -> None:
         AnyTask.__post_init__(self)
@@ -330,11 +330,11 @@ def get_limits(task: AnyTask, backend: BaseTaskBackend | None = None) -> Limits 
     """
     if backend is None or backend.alias != task.backend:
         backend = task.get_backend()
-    own = get_own_options(task)
-    if not backend.options.get("isolated") and own.keys().isdisjoint(ISOLATION):
-        return None
+    own = {name: value for name in ISOLATION if (value := getattr(task, name, None)) is not None}
     defaults = dict(backend.options)
     isolated = own.get("isolated", defaults.get("isolated")) or False
+    if not isolated and not own:
+        return None
     if "timeout" in own:  # The default soft timeout was chosen to go with the default timeout.
         defaults.pop("soft_timeout", None)
     options = defaults | own if isolated else own
@@ -378,18 +378,10 @@ def list_row_keys(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> tup
     return keys
 
 
-def get_own_options(task: AnyTask) -> dict[str, Any]:
-    """Return the backend-specific options that the task itself sets."""
-    own = getattr(task, "_own_options", None)
-    if own is None:
-        own = {name: value for name in OWN_OPTIONS if (value := getattr(task, name, None)) is not None}
-    return own
-
-
 def check_options(task: AnyTask) -> None:
     """Raise InvalidOption or InvalidIdentifier if a backend-specific option is invalid."""
-    if getattr(task, "_own_options", None) is not None:
-        return  # Each enqueue validates its task, but the options can't change.
+    if getattr(task, "_is_checked", False):  # Each enqueue validates its task, but the options can't change.
+        return
     check_values({name: getattr(task, name, None) for name in OWN_OPTIONS})
     get_handler(task)
     get_about(task)
@@ -400,7 +392,7 @@ def check_options(task: AnyTask) -> None:
         elif template not in (None, True, False) or (template is not None and name != "unique"):
             raise InvalidOption(f"{name} must be a string, got {type(template).__name__}")
     if isinstance(task, DurableTask):
-        task._own_options = get_own_options(task)
+        task._is_checked = True
 
 
 def takes_task_result(backoff: object) -> TypeGuard[TaskBackOff]:

@@ -34,6 +34,17 @@ def jobs() -> Any:
     return jobs
 
 
+def test_each_enqueue_reads_the_current_settings_and_patched_options(jobs, settings):
+    def store_attempts():
+        return WorkflowStatus.objects.get(pk=jobs.add.enqueue(1).id).max_attempts
+
+    assert store_attempts() == 1
+    settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": {"max_attempts": 3}}}
+    assert store_attempts() == 3
+    with mock.patch.object(type(jobs.add), "max_attempts", mock.PropertyMock(return_value=8)):
+        assert store_attempts() == 8
+
+
 def test_enqueueing_a_task_takes_one_query(jobs, django_assert_num_queries):
     jobs.add.enqueue(1)
     with django_assert_num_queries(1):
