@@ -6,6 +6,7 @@ Usage: python -m tests.meta.report_repeats SEED FIRST_REPORT SECOND_REPORT
 from __future__ import annotations
 
 import sys
+from pathlib import Path
 from xml.etree import ElementTree
 
 
@@ -21,7 +22,8 @@ def read_tracebacks(report: str) -> dict[str, list[str]]:
 
 
 def main(seed: str, first_report: str, second_report: str) -> None:
-    repeats = read_tracebacks(second_report)
+    # A test that kills its process leaves no report.
+    repeats = read_tracebacks(second_report) if Path(second_report).exists() else {}
     for name, tracebacks in read_tracebacks(first_report).items():
         if not tracebacks:
             continue

@@ -37,10 +37,10 @@ def check(trials, seeds):
 
 
 def test_a_few_programs_end_as_predicted(trials):
-    check(trials, range(size(15, thorough=100)))
+    check(trials, range(15))
 
 
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_many_programs_end_as_predicted(trials):
-    check(trials, range(100, size(550, thorough=3100)))
+    check(trials, range(15, size(490, thorough=3100)))

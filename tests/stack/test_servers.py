@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 
 def test_promoting_a_replica_loses_the_commits_made_after_its_replication_was_stopped(
     postgres, replica, start_pgbouncer
@@ -19,7 +21,9 @@ def test_promoting_a_replica_loses_the_commits_made_after_its_replication_was_st
     assert pooler.query("SELECT n FROM numbers ORDER BY n") == [(1,), (3,)]
 
 
+@pytest.mark.parametrize("migrated", [False])
 def test_a_replica_takes_over_the_address_of_a_frozen_primary(postgres, replica, project):
+    project.manage("migrate")
     replica.hold_back()
     postgres.freeze()
 
