@@ -335,11 +335,12 @@ def _claim_ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[
 
 def _is_maintenance_due(using: str) -> bool:
     """Return whether a timer has ended or a turn has changed, with the query that a worker uses."""
-    no_cursors = dict.fromkeys(["promotion", "deadline", "expiry", "waking", "schedule", "horizon"])
-    params = {**NO_SCHEDULES, **no_cursors, "first_change": 0}
+    # Look back without a limit, and not ahead. Schedules don't fire here, so leave them an empty range.
+    lookbacks = {"promotion": None, "deadline": None, "expiry": None, "waking": None, "schedule": 0}
+    params = {**NO_SCHEDULES, **lookbacks, "horizon": 0, "first_change": 0}
     (row,) = statements.fetch("select_next_due_times", params, using)
     *timers, _schedule, changed_turn, _last_drawn = row
-    return changed_turn is not None or any(seconds is not None and seconds <= 0 for seconds in timers)
+    return changed_turn is not None or any(seconds is not None for seconds in timers)
 
 
 def _recover_crashed(executor: UUID, using: str) -> None:
