@@ -25,8 +25,6 @@ TEMPLATES = [
     {"BACKEND": "django.template.backends.django.DjangoTemplates", "DIRS": ["own"], "APP_DIRS": True},
 ]
 ADMINS = ["admin@example.com" if django.VERSION >= (6,) else ("", "admin@example.com")]
-EMAIL_BACKEND = "django.core.mail.backends.filebased.EmailBackend"
-EMAIL_FILE_PATH = "mails"
 """
 CODE = """
 import logging
@@ -104,11 +102,22 @@ def project(server, tmp_path):
     with closing(Project(tmp_path, server.url())) as project:
         project.write("settings.py", SETTINGS)
         project.write("app/workflows.py", CODE)
+        set_email_backend(project, "django.core.mail.backends.filebased.EmailBackend")
         yield project
 
 
+def set_email_backend(project, backend):
+    if django.VERSION >= (6, 1):
+        mailers = {"default": {"BACKEND": backend, "OPTIONS": {"file_path": "mails"}}}
+        project.write("settings.py", f"MAILERS = {mailers}")
+    else:
+        project.write("settings.py", f"EMAIL_BACKEND = {backend!r}\nEMAIL_FILE_PATH = 'mails'")
+
+
 def set_loggers(project, loggers):
-    logging = {"version": 1, "disable_existing_loggers": False, "handlers": HANDLERS, "loggers": loggers}
+    # An unused file handler would cause a ResourceWarning in Python's development mode.
+    handlers = {name: HANDLERS[name] for logger in loggers.values() for name in logger.get("handlers", ())}
+    logging = {"version": 1, "disable_existing_loggers": False, "handlers": handlers, "loggers": loggers}
     project.write("settings.py", f"LOGGING = {logging}")
 
 
@@ -195,9 +204,9 @@ class Slow(EmailBackend):
         return super().send_messages(messages)
 """
 BROKEN_MAIL = """
-from django.core.mail.backends.base import BaseEmailBackend
+from django.core.mail.backends.filebased import EmailBackend
 
-class Broken(BaseEmailBackend):
+class Broken(EmailBackend):
     def send_messages(self, messages):
         raise ConnectionError("no mail server")
 """
@@ -206,7 +215,7 @@ class Broken(BaseEmailBackend):
 @pytest.mark.parametrize("processes", ["1", "2"])
 def test_a_slow_mail_server_delays_no_run_and_gets_every_email(project, server, processes):
     project.write("app/mail.py", SLOW_MAIL)
-    project.write("settings.py", "EMAIL_BACKEND = 'app.mail.Slow'")
+    set_email_backend(project, "app.mail.Slow")
     project.write("settings.py", find_snippet("production/deploying.md", "LOGGING"))
     project.python("from app.workflows import *\nfor _ in range(5): settle.enqueue()")
     worker = project.start("-m", "django", "run_queues", "--burst", "--slots=1", "--processes", processes)
@@ -220,7 +229,7 @@ def test_a_slow_mail_server_delays_no_run_and_gets_every_email(project, server, 
 @pytest.mark.parametrize("follows_manual", [True, False])
 def test_a_failure_is_printed_although_its_email_cannot_be_sent(project, follows_manual):
     project.write("app/mail.py", BROKEN_MAIL)
-    project.write("settings.py", "EMAIL_BACKEND = 'app.mail.Broken'")
+    set_email_backend(project, "app.mail.Broken")
     if follows_manual:
         project.write("settings.py", find_snippet("production/deploying.md", "LOGGING"))
     else:
