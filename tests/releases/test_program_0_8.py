@@ -96,6 +96,7 @@ def test_the_embedded_server_keeps_its_data_in_the_chosen_folder(tmp_path):
 def test_the_background_handler_emails_the_admins(settings, mailoutbox):
     address = "admin@example.com"
     settings.ADMINS = [address if django.VERSION >= (6, 0) else ("Admin", address)]
+    settings.MAILERS = {"default": {"BACKEND": "django.core.mail.backends.locmem.EmailBackend"}}  # Django 6.1
     handler = BackgroundEmailHandler()
     handler.handle(logging.makeLogRecord({"msg": "Out of paper", "levelname": "ERROR"}))
     handler.flush()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import nullcontext
 
 import pytest
-from django.db import transaction
+from django.db import connection, transaction
 from django.utils import timezone
 
 from django_durable import control, recv, retrieve, send, send_many, workflow
@@ -131,14 +131,14 @@ def test_a_call_has_the_same_effects_in_a_retried_task_as_in_a_view(enqueue_task
         if attempt == 1:
             raise ConnectionError
 
-    savepoint = transaction.savepoint()
+    savepoint = connection.savepoint()
     # From its first difference on, a retry repeats the commands that only set a value.
     is_repeated = name.startswith(("set_", "pause", "unpause")) and attempts[0][0] != attempts[1][0]
     subjects = "".join(attempts)
     make_calls(subjects if is_repeated else dict.fromkeys(subjects))
     let_an_hour_pass()
     in_view = values.copy(), read_effects()
-    transaction.savepoint_rollback(savepoint)
+    connection.savepoint_rollback(savepoint)
     values.clear()
 
     run = enqueue_task(body)
