@@ -136,8 +136,8 @@ def test_queries_for_due_runs_skip_dead_rows_with_the_default_settings(work, set
 @pytest.mark.slow
 def test_recovery_finds_the_runs_of_dead_workers_without_scanning_finished_runs(monkeypatch):
     StillClock(monkeypatch, "worker.maintenance.recovery")
-    with connection.cursor() as cursor:  # Earlier tests leave dead entries in the indexes of this table.
-        cursor.execute("TRUNCATE durable_executor CASCADE")
+    with connection.cursor() as cursor:  # Earlier tests leave dead entries in the indexes of these tables.
+        cursor.execute("TRUNCATE durable_executor, durable_workflow_status CASCADE")
     Queue.objects.set("default")
     with old_horizon():
         for number in (2, 5):
