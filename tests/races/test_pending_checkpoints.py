@@ -301,6 +301,7 @@ async def _steps() -> list[int]:
     return [number async for number in StepOutput.objects.order_by("step").values_list("step", flat=True)]
 
 
+@pytest.mark.filterwarnings("ignore:This process .* is multi-threaded:DeprecationWarning")
 def test_a_process_created_by_os_fork_in_a_workflow_exits_at_the_next_step_instead_of_hanging(slot):
     def body() -> int:
         plain()

@@ -40,6 +40,7 @@ LONGEST = 180  # seconds for one run, which may be killed several times on a bus
 # The failures that programs make on purpose, and the effects of a busy machine.
 EXPECTED_WARNINGS = re.compile(
     r"attempt 1 of 1: \S*(Step|FirstAttempt)Error|to be retried: .* in fail_once|blocked_loop"
+    r"|Executing <.*> took [\d.]+ seconds"  # asyncio's own version of blocked_loop, in development mode
 )
 
 
