@@ -434,3 +434,10 @@ def test_an_error_raised_by_an_on_commit_callback_is_redacted_in_the_log(follow_
     drain()
     assert "ValueError" in caplog.text
     assert MARKER not in caplog.text
+
+
+def test_the_admin_shows_a_run_with_arguments_too_deep_to_search_recursively(admin_client):
+    run = workflow(name="nested")(lambda value: None).enqueue([])
+    drain()
+    WorkflowStatus.objects.update(input="[" * 5000 + "]" * 5000)  # Newer Pythons can parse this.
+    assert admin_client.get(f"{RUNS}{run.id}/change/").status_code == 200

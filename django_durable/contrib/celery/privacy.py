@@ -61,14 +61,19 @@ class CeleryAdapter:
         return PlainCall(*parts)
 
     def hides_arguments(self, value: Any) -> bool:
-        if (message := _parse_message(value)) and message.find_descriptions():
-            return True
-        match value:
-            case {"task": _, "options": dict(options)} if options.keys() & DESCRIPTIONS.values():
+        waiting = [value]  # Stored JSON can be nested beyond the recursion limit.
+        while waiting:
+            each = waiting.pop()
+            if (message := _parse_message(each)) and message.find_descriptions():
                 return True
-            case dict():
-                return any(map(self.hides_arguments, value.values()))
-        return isinstance(value, list) and any(map(self.hides_arguments, value))
+            match each:
+                case {"task": _, "options": dict(options)} if options.keys() & DESCRIPTIONS.values():
+                    return True
+                case dict():
+                    waiting += each.values()
+                case list():
+                    waiting += each
+        return False
 
     def unwrap_output(self, value: Any, workflow: str, step: str | None) -> Any:
         # Redact the stored repr() before parsing it, because the redaction function may search for text.
