@@ -1,7 +1,7 @@
 """Make a dump of runs in every status, of schedules and of tasks, in the tables of a release.
 
 In a worktree of the release, with this folder copied into its tests, and with the oldest PostgreSQL at hand:
-DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.8.0.sql
+DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.9.0.sql
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from uuid import UUID
 
 DAY = timedelta(days=1)
 CENTURY = 36_500 * DAY
+FERNET_TOKEN = re.compile(r"gAAAAA[\w=-]+")
 NOISE = re.compile(
     r"^(--.*|\\.*|SET (?!check_function_bodies)\w+ = \S+;|)\n", re.MULTILINE
 )  # comments, commands of psql, settings of a session
@@ -358,6 +359,74 @@ def fill_retries() -> None:
         drain(r.QUEUE)
 
 
+def fill_workers() -> None:
+    """A task that has succeeded after losing its worker, and a waiting run with a log.
+
+    This comes first, because its worker would also recover the runs that are left in flight.
+    """
+    from django.core.management import call_command
+    from django.db.models.functions import Now
+    from django.test import override_settings
+
+    from django_durable import retrieve
+    from django_durable.models import Executor, Queue
+    from tests.releases import stored_workers as w
+    from tests.releases.stored_schedules import TASKS
+
+    Queue.objects.set(w.QUEUE)
+    with override_settings(TASKS=TASKS, DURABLE=w.DURABLE):
+        lost = retrieve(w.resize.enqueue("portrait").id)
+        command = [sys.executable, "-m", "tests.releases.fill", "--worker"]
+        killed = subprocess.run(command, env={**os.environ, "KILLS_WORKER": "1"}, check=False, timeout=120)
+        assert (killed.returncode, lost.status) == (-signal.SIGKILL, "PENDING")
+        Executor.objects.update(lease_expires_at=Now())
+        logged = w.deliver.using(queue=w.QUEUE, id="logged").enqueue("piano")
+        with w.storing_logs():
+            call_command("run_queues", "--burst", "--no-scheduler", "-v0")
+        assert (lost.status, logged.status) == ("SUCCESS", "WAITING")
+
+
+def fill_pydantic() -> None:
+    """Models, URLs and paths in a waiting run, and as arguments of a run and a task that have not begun."""
+    from django.test import override_settings
+
+    from django_durable import send
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases import stored_pydantic as p
+    from tests.releases.stored_schedules import TASKS
+
+    Queue.objects.set(p.QUEUE)
+    with override_settings(TASKS=TASKS, DURABLE=p.DURABLE), freeze():
+        unpaid = p.await_payment.using(queue=p.QUEUE, id="unpaid invoice").enqueue("Cem")
+        send(unpaid, p.build_values("Dan"), "correction")
+        drain(p.QUEUE)
+        p.file_invoice.using(queue=p.QUEUE, id="unstarted invoice").enqueue(*p.build_values("Ann"))
+        p.mail_invoice.enqueue(*p.build_values("Bea"))
+
+
+def fill_kept_calls() -> None:
+    """Async runs with calls after their failure: before a retry, at its start, and waiting within it."""
+    from django_durable.core.formats import KEPT_CALLS_FORMAT
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases.stored_features import OUT_OF_ORDER
+    from tests.releases.stored_kept_calls import QUEUE, restock
+
+    Queue.objects.set(QUEUE)
+    shops = ("failed", "retried", "replayed")
+    OUT_OF_ORDER.update(f"milk {shop}" for shop in shops)
+    runs = {shop: restock.using(queue=QUEUE, id=f"restock {shop}").enqueue(shop) for shop in shops}
+    with freeze():
+        drain(QUEUE)
+        OUT_OF_ORDER.remove("milk replayed")
+        runs["replayed"].retry()
+        drain(QUEUE)
+        runs["retried"].retry()
+    assert [run.status for run in runs.values()] == ["ERROR", "ENQUEUED", "WAITING"]
+    assert all(run.record.headers["min_format"] >= KEPT_CALLS_FORMAT for run in runs.values())
+
+
 def leave_in_flight(run: Any) -> None:
     """Kill the worker that runs it, in the middle of a step."""
     from django_durable import get_event
@@ -372,10 +441,24 @@ def leave_in_flight(run: Any) -> None:
     assert (run.status, get_event(run, "stage"), called) == ("PENDING", "begun", [])
 
 
+def strip_folders(text: str) -> str:
+    """Make the paths in tracebacks relative."""
+    import django
+
+    for folder in f"{Path(django.__file__).parents[1]}/", f"{Path.cwd()}/":
+        text = text.replace(folder, "").replace(folder.encode().hex(), "")  # bytea is dumped in hex
+    return text
+
+
 def dump() -> str:
     """The tables, functions and rows of the package alone."""
-    import django
     from django.db import connection
+
+    from tests.releases.stored_encrypted import Encrypted
+
+    def scrub_encrypted(token: re.Match[str]) -> str:
+        plain = Encrypted.cipher.decrypt(token[0]).decode()
+        return Encrypted.cipher.encrypt(strip_folders(plain).encode()).decode()
 
     with connection.cursor() as cursor:
         cursor.execute("DELETE FROM django_migrations WHERE app NOT LIKE 'durable%'")
@@ -388,8 +471,7 @@ def dump() -> str:
     ]
     command = ["pg_dump", *options, os.environ["DATABASE_URL"]]
     text = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-    for folder in f"{Path(django.__file__).parents[1]}/", f"{Path.cwd()}/":
-        text = text.replace(folder, "").replace(folder.encode().hex(), "")  # bytea is dumped in hex
+    text = FERNET_TOKEN.sub(scrub_encrypted, strip_folders(text))
     # A short host name can also occur by chance inside an encrypted value.
     text = re.sub(rf"(?<![\w-]){re.escape(gethostname())}\b", "released", text)
     return NOISE.sub("", text)
@@ -403,14 +485,17 @@ def main(argument: str) -> None:
 
     django.setup()
     if argument == "--worker":
-        from tests.releases import stored_workflows as stored_workflows  # declared by being imported
+        from tests.releases import stored_workers, stored_workflows  # noqa: F401  # These declare the jobs.
+        from tests.releases.stored_schedules import TASKS
 
-        call_command("run_queues", "--no-scheduler", "-v0")
+        with override_settings(TASKS=TASKS, DURABLE=stored_workers.DURABLE):
+            call_command("run_queues", "--no-scheduler", "-v0")
         return
     call_command("migrate", verbosity=0)
     from tests.releases.stored_features import DURABLE
     from tests.releases.stored_schedules import TASKS
 
+    fill_workers()
     with override_settings(TASKS=TASKS):
         fill_schedules()
         # These start workers, which would recover the run that fill() leaves in flight.
@@ -430,6 +515,8 @@ def main(argument: str) -> None:
     fill_asyncio()
     fill_repeats()
     fill_retries()
+    fill_pydantic()
+    fill_kept_calls()
     subprocess.run([sys.executable, "-m", "tests.releases.tenant_project", "begin"], check=True)
     subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "begin"], check=True)
     Path(argument).write_text(dump())

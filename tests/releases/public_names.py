@@ -34,6 +34,7 @@ DOCUMENTED = {  # modules of which only these names are public
     "metrics": ["connect"],
     "payloads.serializer": ["json_serializer"],
     "payloads.supported_types": ["register_codec"],
+    "run_logs": ["RunLogHandler"],
     "run_progress": ["RunProgress", "progress_of"],
     "tracing": ["TraceContext"],
     "views": ["HealthView", "MetricsView", "RunView"],

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import io
 import json
 import logging
+import re
 from collections import Counter
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
@@ -27,10 +29,13 @@ from tests.releases import (
     stored_children,
     stored_encrypted,
     stored_erasure,
+    stored_kept_calls,
     stored_pauses,
+    stored_pydantic,
     stored_repeats,
     stored_retries,
     stored_rows,
+    stored_workers,
 )
 from tests.releases import stored_features as features
 from tests.releases.celery_project.scenario import check_finished, play
@@ -64,6 +69,7 @@ since_0_5 = pytest.mark.parametrize("migrated", DUMPS[4:], indirect=True, ids=la
 since_0_6 = pytest.mark.parametrize("migrated", DUMPS[5:], indirect=True, ids=lambda path: path.stem)
 since_0_7 = pytest.mark.parametrize("migrated", DUMPS[6:], indirect=True, ids=lambda path: path.stem)
 since_0_8 = pytest.mark.parametrize("migrated", DUMPS[7:], indirect=True, ids=lambda path: path.stem)
+since_0_9 = pytest.mark.parametrize("migrated", DUMPS[8:], indirect=True, ids=lambda path: path.stem)
 
 
 @pytest.fixture(scope="module", params=DUMPS, ids=lambda path: path.stem)
@@ -645,3 +651,94 @@ def test_a_retry_heals_a_run_that_release_0_8_failed_with_too_many_branches(effe
     execute_retries()
     assert run.result_now == ["book flight", "book hotel", "book taxi"]
     assert about(effects, "flight", "hotel", "taxi") == ["book taxi"]
+
+
+@pytest.fixture(params=["drain", "worker"])
+def execute(request, effects, settings):
+    """Execute all that is ready in the given queue."""
+    settings.DURABLE = stored_pydantic.DURABLE
+    if request.param == "drain":
+        return drain
+    return lambda queue: call_command("run_queues", "--burst", "--no-scheduler", f"--queue={queue}", "-v0")
+
+
+def check_invoice_values(values, customer):
+    expected = stored_pydantic.build_values(customer)
+    assert values == expected  # This compares the extra fields and the private attributes too.
+    assert [type(value) for value in values] == [type(value) for value in expected]
+    assert values[0].model_dump_json(exclude_unset=True) == expected[0].model_dump_json(exclude_unset=True)
+
+
+@since_0_9
+def test_a_stored_run_and_a_stored_task_start_with_their_models_urls_and_paths(execute):
+    (row,) = control.list_workflows(name=stored_pydantic.mail_invoice.module_path)
+    run, result = retrieve("unstarted invoice"), stored_pydantic.mail_invoice.get_result(row.id)
+    assert (run.status, result.status) == ("ENQUEUED", "READY")
+    check_invoice_values(result.args, "Bea")
+    execute(stored_pydantic.QUEUE)
+    result.refresh()
+    check_invoice_values(run.result_now, "Ann")
+    check_invoice_values(result.return_value, "Bea")
+
+
+@since_0_9
+def test_a_stored_run_gets_back_the_models_of_its_step_its_event_and_its_message(effects, execute):
+    run = retrieve("unpaid invoice")
+    assert (run.status, get_event(run, "invoice")) == ("WAITING", stored_pydantic.build_invoice("Cem"))
+    send(run, None, "paid")
+    execute(stored_pydantic.QUEUE)
+    issued, correction = run.result_now
+    check_invoice_values(issued, "Cem")
+    check_invoice_values(correction, "Dan")
+    assert effects == []
+
+
+@since_0_9
+@pytest.mark.parametrize(
+    ("shop", "status", "remaining"),
+    [
+        ("failed", "ERROR", ["milk", "shelve"]),
+        ("retried", "ENQUEUED", ["milk", "shelve"]),
+        ("replayed", "WAITING", ["shelve"]),
+    ],
+)
+def test_the_retry_of_a_stored_async_run_keeps_the_calls_that_followed_its_failure(
+    effects, execute, shop, status, remaining
+):
+    run = retrieve(f"restock {shop}")
+    assert run.status == status
+    if status == "ERROR":
+        run.retry()
+    execute(stored_kept_calls.QUEUE)
+    send(run, None)
+    execute(stored_kept_calls.QUEUE)
+    assert run.result_now == [f"{each} {shop}" for each in ("milk", "tea", "rice", "shelve")]
+    assert about(effects, shop) == [f"{each} {shop}" for each in remaining]
+
+
+def show(run: str) -> str:
+    call_command("durable_runs", "show", run, stdout=(output := io.StringIO()))
+    return output.getvalue()
+
+
+@since_0_9
+def test_a_stored_run_keeps_its_log_and_its_replay_repeats_no_line(effects):
+    lines = ["Received the piano", "The piano is too heavy", "Waiting for a courier", "Delivered the piano"]
+
+    def read_log():
+        return re.findall("|".join(lines), show("logged"))
+
+    assert read_log() == lines[:3]
+    send("logged", None)
+    with stored_workers.storing_logs():
+        call_command("run_queues", "--burst", "--no-scheduler", f"--queue={stored_workers.QUEUE}", "-v0")
+    assert (retrieve("logged").result_now, read_log(), effects) == ("weigh piano", lines, [])
+
+
+@since_0_9
+def test_a_stored_task_that_was_recovered_keeps_its_result_and_shows_that_it_lost_a_worker(settings):
+    settings.DURABLE = stored_workers.DURABLE
+    (row,) = control.list_workflows(name=stored_workers.resize.module_path)
+    result = stored_workers.resize.get_result(row.id)
+    assert (result.status, result.return_value) == ("SUCCESSFUL", "resize portrait")
+    assert "lost" in show(row.id).lower()
