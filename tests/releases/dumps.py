@@ -10,9 +10,12 @@ from pathlib import Path
 
 import psycopg
 from django.db import connection
+from packaging.version import Version
 from psycopg import sql
 
-DUMPS = sorted(Path(__file__).parent.glob("stored-*.sql"))
+DUMPS = sorted(  # oldest first, because tests select releases by their position
+    Path(__file__).parent.glob("stored-*.sql"), key=lambda path: Version(path.stem.removeprefix("stored-"))
+)
 NEW_SERVER = (
     "UPDATE durable_workflow_status SET enqueued_xid = pg_current_xact_id() WHERE enqueued_xid IS NOT NULL"
 )
