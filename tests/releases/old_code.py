@@ -27,7 +27,7 @@ COMMITS = {
     "0.8.0": "e46dbc50",
     "0.9.0": "5a6696b2",
 }
-PREVIOUS = "0.8.0"
+PREVIOUS = "0.9.0"
 
 
 @cache
