@@ -52,6 +52,7 @@ class Run(NamedTuple):
     seq: int
     has_history: bool
     executor: UUID | None = None  # the executor that claimed the run
+    was_interrupted: bool = False  # whether an execution of the run has ever been cut off
 
     @property
     def fence(self) -> Fence:

@@ -28,7 +28,7 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.redaction import redacts
 from django_durable.payloads.row_keys import Rows, build_row_keys
 from django_durable.runs.refusals import STAND_IN
-from django_durable.runs.stats import has_status
+from django_durable.runs.stats import WasInterrupted, has_status
 from django_durable.workflows.calls.handle import AnyRun, get_run_ids, to_list
 
 HEAVY = ("input", "output", "error", "headers")
@@ -73,6 +73,7 @@ class Filters:
         is_top_level: Whether it is neither a child, an undo nor a failure handler.
         is_fork: Whether it is a copy of another run.
         is_debounced: Whether it was enqueued with `debounce()`.
+        was_interrupted: Whether a crash, a shutdown or an outage has ever cut it off.
         newest_first: Whether to list the newest runs first. Defaults to `True`.
         offset: The number of runs to skip. Defaults to `0`.
         limit: The maximum number of runs to list, or `None` for all. Defaults to `100`.
@@ -97,6 +98,7 @@ class Filters:
     is_top_level: bool | None = None
     is_fork: bool | None = None
     is_debounced: bool | None = None
+    was_interrupted: bool | None = None
     attributes: dict[str, Any] | None = None
     about: Rows = None
     created_after: datetime | None = None
@@ -188,6 +190,7 @@ KINDS = {
     "is_top_level": Q(parent=None) & ~Q(headers__has_key=FOLLOWS_HEADER),
     "is_fork": Q(forked_from__isnull=False),
     "is_debounced": Q(headers__has_key=BOUNCES_HEADER),
+    "was_interrupted": Q(WasInterrupted("activity")),
 }
 TIMESTAMPS = {"created": "created_at", "started": "started_at", "completed": "completed_at"}
 NO_RUNS = Q(pk__in=[])

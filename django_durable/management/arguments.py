@@ -163,12 +163,13 @@ def add_filters(parser: ArgumentParser) -> None:
         help="exact value of a top-level attribute; for the admin's rules, use --search attribute:KEY=VALUE",
     )
     add("--level", choices=["top"], help="leave out children and follow-ups")
+    add("--interrupted", action="store_true", help="only runs that a crash, a shutdown or an outage cut off")
     for name, (flag, text) in TIME_FILTERS.items():
         add(flag, dest=name, type=parse_instant, metavar="TIME", help=text)
 
 
 def has_filters(options: dict[str, Any]) -> bool:
-    names = ("status", "error", "attribute", "level", *TEXT_FILTERS, *TIME_FILTERS)
+    names = ("status", "error", "attribute", "level", "interrupted", *TEXT_FILTERS, *TIME_FILTERS)
     return any(options[name] for name in names)
 
 
@@ -179,6 +180,8 @@ def filter_runs(options: dict[str, Any], using: str) -> QuerySet[WorkflowStatus]
         given["error"] = [format_error_type(name) for name in options["error"] if is_storable(name)]
     if options["level"]:
         given["is_top_level"] = True
+    if options["interrupted"]:
+        given["was_interrupted"] = True
     alternatives: dict[str, Q] = {}
     for key, value in options["attribute"] or ():
         alternatives[key] = alternatives.get(key, Q()) | has_attributes({key: value})

@@ -61,6 +61,7 @@ WARNINGS = {  # by the event in a run's activity
         "Step {} got the record of a call with other arguments, so work may have been skipped."
     ),
     "ended_early": "It ended without reaching step {} of its history, so work may be missing.",
+    "interrupt": "It was interrupted by a shutdown, a pause or an outage.",
 }
 MOMENTS = {"enqueued": "created_at", "started": "started_at", "ended": "completed_at"}
 

@@ -184,7 +184,7 @@ class MixedBatch(Batch):
             if change.commit_check is CommitCheck.DELETION:
                 witnesses.forget(receipt.fence)
             if change.commit_check is not CommitCheck.CHECKPOINT:
-                witnesses.add_write(receipt.fence, self._server, self._xid)
+                witnesses.add_write(receipt.fence, self._server, self._xid, checked.get(receipt.fence, ()))
             elif self.answers[receipt]:
                 witnesses.add_step(receipt.fence, change.params["step"], checked.get(receipt.fence, ()))
 

@@ -54,11 +54,13 @@ class Witnesses:
             kept = [witness for witness in self._witnesses.get(fence, ()) if witness not in checked]
             self._witnesses[fence] = (*kept, Witness(time.monotonic(), step))
 
-    def add_write(self, fence: Fence, server: int, xid: int) -> None:
+    def add_write(self, fence: Fence, server: int, xid: int, checked: Sequence[Witness]) -> None:
         """Remember a commit that stored no step result, so that its loss in a failover can be detected."""
         with self._lock:
-            # Keep only the latest commit for each start time of the server.
-            kept = [witness for witness in self._witnesses.get(fence, ()) if witness.server != server]
+            # Keep only the latest commit for each start time of the server. Also drop those from before a
+            # restart that this write has checked, because its lock on the run's row has erased their proof.
+            replaced = {server, *(witness.server for witness in checked if witness.server is not None)}
+            kept = [witness for witness in self._witnesses.get(fence, ()) if witness.server not in replaced]
             self._witnesses[fence] = (*kept, Witness(time.monotonic(), None, server, xid))
 
     def forget(self, fence: Fence) -> None:

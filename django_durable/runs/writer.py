@@ -33,6 +33,7 @@ from django_durable.runs.writes import (
     Ending,
     Receipt,
     Write,
+    build_interruption,
 )
 
 # The jitter keeps two workers that need each other's rows from colliding again.
@@ -94,6 +95,10 @@ class Writer:
         In a worker, this method may return before the write has committed.
         """
         self.submit(*[Receipt(Ending(run.fence, Released(is_unstarted))) for run in runs])
+
+    def note_interruptions(self, runs: Iterable[Run]) -> None:
+        """Note in the activity of claimed runs that they were cut off. A worker doesn't wait for the commit."""
+        self.submit(*[Receipt(build_interruption(run.fence)) for run in runs])
 
     def exit_if_forked(self) -> None:
         """Exit if this is a forked copy of a worker, which has no writer thread. Do nothing by default."""

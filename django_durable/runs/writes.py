@@ -82,6 +82,11 @@ class Change(NamedTuple):
         return sum(len(value) for value in self.params.values() if isinstance(value, str))
 
 
+def build_interruption(fence: Fence) -> Change:
+    """Build the write that notes in a run's activity that its execution has been cut off."""
+    return Change(fence, "update_activity_once", {"entry": '{"event": "interrupt"}'})
+
+
 class Ending(NamedTuple):
     """A request to save the outcome of executing a run, such as a result, an error or the start of a wait.
 

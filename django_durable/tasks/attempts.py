@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from django_durable.core.retry import Retry as Retry
+from django_durable.core.run import Run
 from django_durable.tasks.contract import AnyTask, AnyTaskContext, TaskResult
 
 
@@ -17,9 +18,13 @@ class TaskContext(AnyTaskContext):  # type: ignore[misc]  # The stubs omit that 
         task_result: The task's `TaskResult`.
         attempt: The number of this attempt, starting at 1.
         max_attempts: The maximum number of attempts.
+        was_interrupted: Whether a crash, a shutdown or an outage has cut off this run, so that part of its
+            work may be done already. It stays true in later attempts and retries. It is also true if a
+            worker was lost just before it could start the task.
     """
 
     max_attempts: int = 1
+    was_interrupted: bool = False
 
     @property
     def is_last_attempt(self) -> bool:
@@ -27,6 +32,15 @@ class TaskContext(AnyTaskContext):  # type: ignore[misc]  # The stubs omit that 
         return self.attempt >= self.max_attempts
 
 
-def build_context(task: AnyTask, result: TaskResult[..., Any], max_attempts: int) -> tuple[TaskContext, ...]:
+def build_context(
+    task: AnyTask, result: TaskResult[..., Any], run: Run | None = None
+) -> tuple[TaskContext, ...]:
     """Return the leading arguments for the task's function: (TaskContext,) if it takes a context, else ()."""
-    return (TaskContext(task_result=result, max_attempts=max_attempts),) if task.takes_context else ()
+    if not task.takes_context:
+        return ()
+    if run is None:
+        return (TaskContext(task_result=result),)
+    context = TaskContext(
+        task_result=result, max_attempts=run.max_attempts, was_interrupted=run.was_interrupted
+    )
+    return (context,)

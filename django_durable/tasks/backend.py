@@ -119,7 +119,7 @@ class ImmediateBackend(LocalBackend, contract.ImmediateBackend):
         mark_started(result, self.worker_id)
         task_started.send(type(self), task_result=result)
         try:
-            context = build_context(task, result, max_attempts=1)
+            context = build_context(task, result)
             value = normalize_result(task, task.call(*context, *result.args, **result.kwargs))
         except KeyboardInterrupt:
             raise

@@ -297,7 +297,7 @@ def _supply_context(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]
             return ()
     result = create_local_result(task, args, kwargs)
     mark_started(result, worker_id="")
-    return build_context(task, result, max_attempts=1)
+    return build_context(task, result)
 
 
 def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -> None:

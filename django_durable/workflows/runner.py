@@ -116,11 +116,13 @@ class Execution:
 
     def begin_body(self, history: History, host: Host, *, is_async: bool) -> WorkflowContext:
         """Create the context for the next call of the workflow function."""
+        previous = self.context
+        if previous is not None and previous.run.was_interrupted:
+            self.run = self.run._replace(was_interrupted=True)
         journal = Journal(self.run, history, host, Stop(self.run, self.due), is_async=is_async)
         journal.claimed_at = self.started_at or journal.claimed_at
         open_blocks = 0 if host.in_worker or is_async else depth(host.writer.using)
         context = WorkflowContext(journal, open_blocks)
-        previous = self.context
         if previous is not None:
             host.writer.resume(self.fence)
             context.numbering.is_taskless = previous.numbering.is_taskless
@@ -257,6 +259,7 @@ class Runner:
         worker_logger.critical(
             "The execution of run %r crashed: %r", run.id, error, exc_info=error, extra=extra
         )
+        self.host.writer.note_interruptions([run])
         self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_position=True))
 
     def _begin(self, execution: Execution) -> Parked | Deferred | None:
@@ -335,9 +338,10 @@ class Runner:
 
         Report any other error as a crash, and raise it.
         """
-        if isinstance(error, LockedOut):
-            return Deferred(0, forgiven=1, keeps_position=True)
         if isinstance(error, WorkerStopping):
+            self.host.writer.note_interruptions([execution.run])
+            if isinstance(error, LockedOut):
+                return Deferred(0, forgiven=1, keeps_position=True)
             return Deferred(0, keeps_position=True)  # This counts as a crash: the run may be the cause.
         if is_deploy_error(error, execution.run):
             return self.deferrals.leave_to_others(execution.run, error)

@@ -58,8 +58,8 @@ def amounts():
 def test_in_batches_processes_rows_again_if_a_failover_lost_their_changes(worker, monkeypatch, lost):
     add_write, losses = Witnesses.add_write, []
 
-    def add_write_of_old_primary(self, fence, server, xid):
-        add_write(self, fence, server - bool(losses and losses.pop()), xid + 10**6)
+    def add_write_of_old_primary(self, fence, server, xid, checked):
+        add_write(self, fence, server - bool(losses and losses.pop()), xid + 10**6, checked)
 
     def lose_batch(call):
         if call == lost:

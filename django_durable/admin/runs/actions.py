@@ -64,6 +64,7 @@ EVENTS = {
     "approve": gettext_lazy("Approved %(tool)s"),
     "reject": gettext_lazy("Rejected %(tool)s"),
     "recover": gettext_lazy("Queued again after losing its worker %(worker)s"),
+    "interrupt": gettext_lazy("Interrupted by a shutdown, a pause or an outage"),
     "park": gettext_lazy("Quarantined after losing its worker %(worker)s"),
     "other_arguments": gettext_lazy(
         "Step %(step)s got the record of a call with other arguments, so work may have been skipped"

@@ -37,7 +37,7 @@ from django_durable.admin.runs.actions import (
     report_result,
 )
 from django_durable.admin.runs.filters import ChosenRuns, instant
-from django_durable.core.formats import SEARCH_ANYWHERE_FORMAT
+from django_durable.core.formats import INTERRUPTED_FILTER_FORMAT, SEARCH_ANYWHERE_FORMAT
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.states import FINAL, Status
 from django_durable.core.validators import PRIORITIES
@@ -199,7 +199,11 @@ def read_progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
 
 def _get_min_format(command: RunCommand, chosen: ChosenRuns) -> int:
     """Return the lowest data format version that a worker must support to execute this bulk change."""
-    return max(command.min_format, SEARCH_ANYWHERE_FORMAT if chosen.searches_anywhere else 0)
+    return max(
+        command.min_format,
+        SEARCH_ANYWHERE_FORMAT if chosen.searches_anywhere else 0,
+        INTERRUPTED_FILTER_FORMAT if "interrupted" in chosen.filters else 0,
+    )
 
 
 def _choose_queue(min_format: int, using: str) -> str:

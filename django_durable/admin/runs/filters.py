@@ -49,7 +49,8 @@ from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.row_keys import RowKey
 from django_durable.runs.reasons.causes import format_time
 
-CHEAP = frozenset({"queue", "name", "version", "level"})  # These filters only compare a column.
+# These filters only compare a column.
+CHEAP = frozenset({"queue", "name", "version", "level", "interrupted"})
 KEYS = {"id", "tool", "arguments"}
 
 STATUS_NAMES: dict[str, Any] = {
@@ -335,6 +336,9 @@ FILTERS = {
     "parent": _column("parent", gettext_lazy("started by")),
     "level": Filter(
         "is_top_level", lambda value, using: _("top-level runs"), lambda value, at: value == "top" or None
+    ),
+    "interrupted": Filter(
+        "was_interrupted", lambda value, using: _("interrupted runs"), lambda value, at: value == "1" or None
     ),
     "about": Filter(
         "about",

@@ -77,6 +77,7 @@ def _build_filter(name: str, title: Any, offered: Any = None) -> type[RunFilter]
 RUN_FILTERS: list[Any] = [
     _build_filter("error", _("error"), _list_errors),
     _build_filter("level", _("level"), lambda request: [("top", gettext("top-level runs"))]),
+    _build_filter("interrupted", _("interruption"), lambda request: [("1", gettext("interrupted runs"))]),
     _build_filter("queue", _("queue"), _list_queues),
     _build_filter("name", _("workflow"), _list_workflows),
     _build_filter("ended", _("time finished"), _list_spans),

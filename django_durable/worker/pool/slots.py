@@ -326,8 +326,9 @@ class Slots:
     def _release_interrupted(self, runs: list[Run]) -> None:
         """Return runs that a shutdown interrupted to their queues.
 
-        The interruption is recorded in each run's headers, for the health check.
+        The interruption is recorded in each run's activity, and in its headers for the health check.
         """
+        self.writer.note_interruptions(runs)
         for run in runs:
             starts = [*json.loads(run.headers).get(INTERRUPTIONS_HEADER, ()), run.started_us]
             headers = json.dumps({INTERRUPTIONS_HEADER: starts[-MAX_INTERRUPTIONS:]})

@@ -67,7 +67,8 @@ class AdoptStrayRuns(Service):
         runs = adopt_stray_runs(executor, known, self.writer.using)
         if runs:
             logger.warning(FOUND, len(runs), extra={"event": "strays_found", "runs": len(runs)})
-            self.start(runs)
+            self.writer.note_interruptions(runs)
+            self.start([run._replace(was_interrupted=True) for run in runs])
         # Keep searching once per lease period, because a failover behind a pooler can go unnoticed.
         self._pause = min(self._pause * 2, self.lease)
         return self._pause

@@ -169,6 +169,8 @@ def mark_suspended(context: WorkflowContext, wait: Wait) -> None:
     task = context.task
     if task is None:
         return
+    if wait.is_at_gate or context.get_gate_wait():  # A pause or a shutdown makes the task start again.
+        context.note_interruption()
     if not wait.is_at_gate:  # There, its step has yet to begin.
         for change in task.take_fixing_writes():
             context.journal.commit(change)

@@ -241,6 +241,8 @@ def _repeat_if_interrupted(
             stopping = exceptions.WorkerStopping()
             record_loss(stopping, context)
             raise stopping  # Leave the run to another worker.
+        if context is not None and ending.has_started:
+            context.note_interruption()
 
 
 def _sleep(seconds: float, check: Callable[[], None]) -> None:

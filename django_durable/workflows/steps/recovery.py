@@ -44,6 +44,7 @@ def _wait_out_outage(
     yield Pause(delay)
     if classify_error(error) is ErrorKind.SERVER_FULL:
         add_headers(context, {})  # A full server still answers queries, so wait until a write succeeds.
+    context.note_interruption()
     check_run(context)
     wait_out_shortage(error, context.using)
     return True

@@ -4,4 +4,4 @@ w.id, w.claim_token, w.name, w.queue, w.input, w.serialization, w.attempt, w.max
     (extract(epoch FROM w.started_at) * 1000000)::bigint, (extract(epoch FROM w.deadline) * 1000000)::bigint,
     w.parent_id, w.headers, w.rank, w.seq,
     (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = w.id LIMIT 1) IS NOT NULL,
-    w.executor_id
+    w.executor_id, {{was_interrupted w.activity}}
