@@ -48,7 +48,7 @@ INTERRUPTIONS_HEADER = "interruptions"
 # Written by a worker that is stopping or has been through an outage: the ids of the workers whose loss
 # doesn't count toward early quarantine
 EXEMPT_CRASHES_HEADER = "excused"
-# Written by a step that must not be repeated, just before its code starts: which step it is. It is removed
+# Written by a task with at_most_once=True, just before its code starts: which attempt it is. It is removed
 # when an operator restarts the run.
 BEGUN_HEADER = "begun"
 # Written when the code inside an asyncio.wait_for() starts a task, if wait_for() has no task of its own

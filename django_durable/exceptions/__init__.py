@@ -380,6 +380,17 @@ class WorkflowParked(DurableError):
         self.workflow_id = workflow_id
 
 
+class TaskInterrupted(DurableError):
+    """A task with `at_most_once=True` was cut off, and has failed instead of starting again."""
+
+    def __init__(self, workflow_id: str) -> None:
+        super().__init__(
+            f"task {shown(workflow_id)} was cut off by a crash, an outage or a shutdown, and isn't repeated "
+            "because it has the option at_most_once. Check what it has already done before you retry it."
+        )
+        self.workflow_id = workflow_id
+
+
 class StreamClosed(DurableError):
     """A value was written to a closed stream."""
 

@@ -6,6 +6,7 @@ an exception, even for a single id.
 
 If a retry or a rewind repeats a step that failed because of a child run, the child is retried from its own
 failed step, and so on recursively. Cancelled and quarantined children are left for an operator to resume.
+A parent's automatic retry also leaves out the tasks that have `at_most_once=True`.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from typing import Any, NamedTuple
 
 from django.db import IntegrityError
 
-from django_durable.core.header_keys import FOLLOW_UPS_HEADER
+from django_durable.core.header_keys import BEGUN_HEADER, FOLLOW_UPS_HEADER
 from django_durable.core.options import Options
 from django_durable.core.states import TRANSITIONS, Status, sources
 from django_durable.core.validators import LARGEST_INTEGER, check_identifier, check_integer
@@ -357,9 +358,17 @@ def read_origin(error: str | None) -> FailureOrigin | None:
 
 
 def reset_failed_steps(
-    origins: Origins, using: str, *, delay: timedelta | None = None, is_rewind: bool = False
+    origins: Origins,
+    using: str,
+    *,
+    delay: timedelta | None = None,
+    is_rewind: bool = False,
+    is_automatic: bool = False,
 ) -> None:
-    """Delete the failed steps of runs that the caller has locked, so that those steps are executed again."""
+    """Delete the failed steps of runs that the caller has locked, so that those steps are executed again.
+
+    The retry `is_automatic` unless a command has asked for it.
+    """
     while origins:
         # An origin of None selects the steps that failed after the run's last successful step.
         rows = [
@@ -375,13 +384,14 @@ def reset_failed_steps(
                 extra = {"event": "dropped_steps", "workflow_id": workflow_id}
                 logger.warning(DROPPED_STEPS, workflow_id, ", ".join(dict.fromkeys(names)), extra=extra)
         # If a step failed because a child run failed, retry that child too.
-        origins = _enqueue_again([child for child, names in rows if names is None], delay, using)
+        children = [child for child, names in rows if names is None]
+        origins = _enqueue_again(children, delay, using, is_automatic=is_automatic)
         is_rewind = False  # Descendants are always retried, even during a rewind.
 
 
 def retry_children(ids: list[str], using: str) -> None:
     """Retry failed runs on behalf of their parent, which the caller has locked."""
-    reset_failed_steps(_enqueue_again(ids, None, using), using)
+    reset_failed_steps(_enqueue_again(ids, None, using, is_automatic=True), using, is_automatic=True)
     notify_workers(using)
 
 
@@ -407,10 +417,16 @@ def _build_params(origins: Origins) -> dict[str, object]:
     }
 
 
-def _enqueue_again(children: list[str], delay: timedelta | None, using: str) -> Origins:
+def _enqueue_again(
+    children: list[str], delay: timedelta | None, using: str, *, is_automatic: bool
+) -> Origins:
     if not children:
         return {}
     allowed = lock_allowed("retry", children, using)
+    if is_automatic:  # Only a command may repeat a task with at_most_once=True.
+        begun = WorkflowStatus.objects.using(using).filter(pk__in=allowed, headers__has_key=BEGUN_HEADER)
+        refused = set(begun.values_list("pk", flat=True))
+        allowed = [each for each in allowed if each not in refused]
     params = {"ids": allowed, "queue": None, "of_parents": True}
     rows = statements.fetch("update_enqueued_again", params, using)
     errors = _record_restarts("retry", rows, using)

@@ -97,7 +97,7 @@ class Writer:
         self.submit(*[Receipt(Ending(run.fence, Released(is_unstarted))) for run in runs])
 
     def note_interruptions(self, runs: Iterable[Run]) -> None:
-        """Note in the activity of claimed runs that they were cut off. A worker doesn't wait for the commit."""
+        """Note in the activity of these runs that they were cut off. Like `release()`, it may not wait."""
         self.submit(*[Receipt(build_interruption(run.fence)) for run in runs])
 
     def exit_if_forked(self) -> None:

@@ -25,7 +25,7 @@ from typing import (
 
 from django_durable.core.options import CreatedVia, OnDuplicate, Options, list_options
 from django_durable.core.retry import BackoffFunction, RetryOn, RetryPolicy
-from django_durable.core.validators import check_duration, check_template
+from django_durable.core.validators import check_boolean, check_duration, check_template
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import suggestion
 from django_durable.payloads.imports import find_loaded
@@ -67,7 +67,7 @@ PLAIN_OPTIONS = tuple(
     for name in list_options(CreatedVia.TASK)
     if name not in ("queue", "priority", "run_at", "about", "on_duplicate", *ISOLATION, *KEYS)
 )
-OWN_OPTIONS = (*PLAIN_OPTIONS, *RETRIES, "on_duplicate", *ISOLATION, *KEYS)
+OWN_OPTIONS = (*PLAIN_OPTIONS, *RETRIES, "at_most_once", "on_duplicate", *ISOLATION, *KEYS)
 # Django 6.0 requires these fields.
 DEFAULTS: dict[str, Any] = {"priority": 0, "queue_name": "default", "run_after": None}
 CELERY_METHODS = {"delay": "enqueue()", "delay_on_commit": "enqueue()", "apply_async": "using(…).enqueue()"}
@@ -105,6 +105,7 @@ class DecoratorOptions(TaskOptions, total=False):
     backoff: float | BackoffFunction | TaskBackOff | None
     max_interval: timedelta | float | None
     retry_on: RetryOn | None
+    at_most_once: bool | None
     priority: int | None
     queue_name: str | None
     schedulable: bool
@@ -170,6 +171,7 @@ class TaskFields(GenericTask[P, R]):
     backoff: float | BackoffFunction | TaskBackOff | None = None
     max_interval: timedelta | float | None = None
     retry_on: RetryOn | None = None
+    at_most_once: bool | None = None
     expires_in: timedelta | float | None = None
     keep: timedelta | float | None = None
     isolated: Isolation | None = None
@@ -230,6 +232,8 @@ class DurableTask(TaskFields[P, R]):
         """
         _check_names("using()", changes, type(self))
         given: dict[str, Any] = {name: value for name, value in changes.items() if value is not None}
+        if "at_most_once" in given:  # Workers read it from the declared task.
+            raise TypeError("using() can't change at_most_once. Set it in @task instead.")
         if ignored := [name for name in RETRIES if name in given]:
             # Workers read these from the declared task. Earlier releases accepted them, so don't raise.
             message = f"using() ignores {' and '.join(ignored)}. Set the retry options in @task instead."
@@ -320,6 +324,17 @@ def check_values(options: Mapping[str, Any]) -> None:
         Options(on_duplicate=options["on_duplicate"])
     if options.get("isolated") is not None:
         check_isolation(options["isolated"])
+    if options.get("at_most_once") is not None:
+        check_boolean("at_most_once", options["at_most_once"])
+
+
+def is_at_most_once(task: AnyTask, backend: BaseTaskBackend | None = None) -> bool:
+    """Return whether the task must fail after an interruption. Passing its `backend` saves looking it up."""
+    if (own := getattr(task, "at_most_once", None)) is not None:
+        return bool(own)
+    if backend is None or backend.alias != task.backend:
+        backend = task.get_backend()
+    return bool(backend.options.get("at_most_once"))
 
 
 def get_limits(task: AnyTask, backend: BaseTaskBackend | None = None) -> Limits | None:
@@ -494,6 +509,9 @@ def task(function: Callable[..., Any] | None = None, /, *, backend: str = "defau
             is longer.
         retry_on: The exception class to retry, a tuple of classes, or a function that takes the error and
             returns whether to retry it. By default, every `Exception` is retried.
+        at_most_once: Whether the task fails with `TaskInterrupted` if a crash, a shutdown or an outage cuts
+            it off. `max_attempts` then retries only the task's own exceptions. By default, an interrupted
+            task starts again.
         isolated: Whether to run the task in a separate process, which is killed if it exceeds a limit or the
             task is cancelled. `True` starts a process for each attempt, and `"reuse"` keeps it for later
             calls. By default, the task runs in the worker's process.

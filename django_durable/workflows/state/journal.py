@@ -151,7 +151,8 @@ class Journal:
         # Workflows can be declared before Django has loaded the models.
         from django_durable.runs.commands import reset_failed_steps
 
-        drop = partial(reset_failed_steps, {self.run.id: origin}, self.host.writer.using, delay=delay)
+        using = self.host.writer.using
+        drop = partial(reset_failed_steps, {self.run.id: origin}, using, delay=delay, is_automatic=True)
         self.update_retry_state(state, drop)
 
     def update_retry_state(self, state: RetryState, act: Callable[[], object] = lambda: None) -> None:

@@ -194,7 +194,7 @@ class BatchLoop:
                 return query()
             except Exception as error:
                 verdict = blame(error, context.run, context.using, is_atomic=True)
-                is_repeated = yield from wait_to_repeat(context, verdict, retries)
+                is_repeated = yield from wait_to_repeat(context, verdict, retries, is_atomic=True)
                 if not is_repeated:
                     raise
 
@@ -217,7 +217,7 @@ class BatchLoop:
             yield from sleep_until(context, database_time(context) + pause)
         elif context.is_async:
             yield Pause(0)  # Async runs share their threads.
-        if time.monotonic() >= self._leaves_slot_at:
+        if time.monotonic() >= self._leaves_slot_at and not context.is_at_most_once:
             # Without a worker, nothing would continue the run after a break.
             until = database_time(context) + (BREAK if context.host.in_worker else 0)
             yield Wait(until=from_microseconds(int(until * 1_000_000)))
@@ -253,7 +253,7 @@ class BatchCall(RecordedStepCall):
         return super().build_context(limit)
 
     def is_queue_paused(self) -> bool:
-        return self.loop.is_queue_paused()
+        return not self.context.is_at_most_once and self.loop.is_queue_paused()
 
     def bind(self, arguments: Call) -> Callable[[], Any]:
         (*args, batch), kwargs = arguments

@@ -12,15 +12,25 @@ from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.faults import Fault, Verdict
 from django_durable.workflows.replay.records import Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.steps.at_most_once import refuse_repeat
 from django_durable.workflows.steps.limits import check_run
 
 
-def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCodeRetryState) -> Operation:
+def wait_to_repeat(
+    context: WorkflowContext, verdict: Verdict, retries: UserCodeRetryState, *, is_atomic: bool = False
+) -> Operation:
     """Wait out an outage or a transaction conflict. Return whether to retry without using an attempt.
 
-    Raise if the run has been cancelled, has passed its deadline, or must be left to another worker.
+    Raise if the run has been cancelled, has passed its deadline, or must be left to another worker. Also
+    raise if it is a task with `at_most_once=True`, unless the work `is_atomic` and has left no effect.
     """
     if verdict.fault is Fault.INFRASTRUCTURE:
+        if context.host.stopping.is_set():
+            stopping = WorkerStopping()
+            context.stop.set(stopping)
+            raise stopping
+        if context.is_at_most_once and not is_atomic:
+            refuse_repeat(verdict.cause)
         return (yield from _wait_out_outage(context, verdict.cause, retries))
     delay = retries.after_conflict(verdict.cause) if verdict.fault is Fault.CONFLICT else None
     if delay is None:
@@ -33,10 +43,6 @@ def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCode
 def _wait_out_outage(
     context: WorkflowContext, error: BaseException, retries: UserCodeRetryState
 ) -> Operation:
-    if context.host.stopping.is_set():
-        stopping = WorkerStopping()
-        context.stop.set(stopping)
-        raise stopping
     delay = retries.after_outage(error)
     if delay is None:  # The code keeps causing the outage itself.
         check_run(context)

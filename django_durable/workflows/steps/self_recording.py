@@ -11,8 +11,6 @@ from collections.abc import Callable, Mapping
 from typing import Any, Protocol
 
 from django_durable.conf import settings
-from django_durable.core.formats import BEGUN_FORMAT
-from django_durable.core.header_keys import BEGUN_HEADER, FORMAT_HEADER
 from django_durable.core.run import Deferred
 from django_durable.database.retry import (
     remember_outage,
@@ -20,16 +18,13 @@ from django_durable.database.retry import (
 from django_durable.database.statements import fetch
 from django_durable.exceptions import Superseded
 from django_durable.instrumentation import Span, mark_as_expected, report
-from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.serializer import encode_error
 from django_durable.registry import StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.writes import CommittedBefore, Deferral
-from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.calls.sleep import to_seconds
 from django_durable.workflows.current_run import get_run_context
-from django_durable.workflows.processes.process import pausing_timeouts
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import Operation, raised, replayed
 from django_durable.workflows.runtime.context import (
@@ -38,7 +33,6 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import perform
-from django_durable.workflows.runtime.hosting import call_package_code
 from django_durable.workflows.steps.call import RecordedStepCall
 
 # In the value of a self-recording step, the key of an encoded error that makes it a failed attempt.
@@ -52,28 +46,6 @@ class StepFunction(Protocol):
     def declaration(self) -> StepDeclaration: ...
 
     def __call__(self, argument: Any, /) -> Any: ...
-
-
-def mark_as_begun() -> None:
-    """Record that the current step's code is starting, so that `has_begun()` can detect a repeat.
-
-    Raise Superseded if this worker no longer owns the run.
-    """
-    context = get_run_context()
-    with pausing_timeouts():
-        call_package_code(add_headers, context, {BEGUN_HEADER: _identify_step(), FORMAT_HEADER: BEGUN_FORMAT})
-
-
-def has_begun() -> bool:
-    """Return whether `mark_as_begun()` was called for the current step, even by a worker that crashed."""
-    context = get_run_context()
-    runs = WorkflowStatus.objects.using(context.using)
-    return bool(runs.filter(pk=context.run.id, headers__contains={BEGUN_HEADER: _identify_step()}).exists())
-
-
-def _identify_step() -> str:
-    run = get_run_context().run
-    return f"{run.id}/{run.restarts}/{step_context().number}"  # A fork has the same headers, but another id.
 
 
 class OwnCheckpoint:
