@@ -119,7 +119,7 @@ class Options:
     """The options of `Workflow.using()` as an object, which you can pass to `enqueue_by_name()`."""
 
     # None means the default of the workflow function or the queue.
-    id: str | None = _option(_identifier("run id"), Storage.COLUMN, CreatedVia.ENQUEUE)
+    id: str | None = _option(_identifier("run id"), Storage.COLUMN, CreatedVia.ENQUEUE | CreatedVia.TASK)
     queue: str | None = _option(_identifier("queue name"), Storage.COLUMN, ~CreatedVia.BY_NAME)
     priority: int | None = _option(
         lambda name, value: check_priority(value), Storage.COLUMN, ~CreatedVia.BY_NAME
@@ -148,13 +148,13 @@ class Options:
     attributes: Mapping[str, Any] = _option(
         _check_attributes,
         Storage.COLUMN,
-        CreatedVia.ENQUEUE | CreatedVia.SCHEDULE | CreatedVia.AGAIN,
+        CreatedVia.ENQUEUE | CreatedVia.SCHEDULE | CreatedVia.TASK | CreatedVia.AGAIN,
         default_factory=dict,
     )
     on_conflict: OnConflict = _option(
         partial(_check_choice, get_args(OnConflict)),
         Storage.NOWHERE,
-        CreatedVia.ENQUEUE,
+        CreatedVia.ENQUEUE | CreatedVia.TASK,
         default="return_existing",
     )
     on_duplicate: OnDuplicate = _option(
@@ -166,7 +166,7 @@ class Options:
     ordered: bool = _option(
         check_boolean,
         Storage.DERIVED,
-        CreatedVia.ENQUEUE | CreatedVia.DECORATOR | CreatedVia.AGAIN,
+        CreatedVia.ENQUEUE | CreatedVia.DECORATOR | CreatedVia.TASK | CreatedVia.AGAIN,
         default=False,
     )
     keep: timedelta | float | None = _option(_check_keep, Storage.HEADER)

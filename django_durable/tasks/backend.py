@@ -49,6 +49,7 @@ from django_durable.tasks.declaration import (
     OWN_OPTIONS,
     PLAIN_OPTIONS,
     RETRIES,
+    RUN_OPTIONS,
     DurableTask,
     build_retry_policy,
     check_call,
@@ -161,6 +162,10 @@ class DurableBackend(BaseBackend):
             check_options(task)
             if getattr(task, "on_duplicate", None) and self.option(task, "unique") is None:
                 raise InvalidOption("on_duplicate needs unique, which says what counts as a duplicate")
+            if (ordered := getattr(task, "ordered", None)) is not None:  # It depends on two other options.
+                given = self._merge_options(task)
+                on_duplicate = given.get("on_duplicate") or "reject"
+                Options(ordered=ordered, limit_key=given.get("limit_key"), on_duplicate=on_duplicate)
             if getattr(task, "interval", None) or getattr(task, "max_interval", None):
                 build_retry_policy(self.get_retry_options(task))  # The other one may come from the settings.
             if (limits := get_limits(task, self)) is not None:
@@ -282,7 +287,10 @@ class DurableBackend(BaseBackend):
             self._check_defaults()
             raise
         changes: dict[str, Any] = {}
-        if self._id_function is not None:
+        for name in RUN_OPTIONS:
+            if (own := getattr(task, name, None)) is not None:
+                changes[name] = own
+        if self._id_function is not None and "id" not in changes:
             changes["id"] = str(self._id_function())
         if task.run_after is not None:
             changes["run_at"] = aware(task.run_after)

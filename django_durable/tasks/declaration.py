@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
-from dataclasses import FrozenInstanceError, dataclass, fields, replace
+from dataclasses import FrozenInstanceError, dataclass, field, fields, replace
 from datetime import datetime, timedelta
 from inspect import BoundArguments
 from typing import (
@@ -23,7 +23,7 @@ from typing import (
     overload,
 )
 
-from django_durable.core.options import CreatedVia, OnDuplicate, Options, list_options
+from django_durable.core.options import CreatedVia, OnConflict, OnDuplicate, Options, list_options
 from django_durable.core.retry import BackoffFunction, RetryOn, RetryPolicy
 from django_durable.core.validators import check_boolean, check_duration, check_template
 from django_durable.exceptions import InvalidOption
@@ -61,11 +61,13 @@ KEYS = ("limit_key", "partition_key", "unique")
 LIMITS = ("timeout", "soft_timeout", "max_memory")
 ISOLATION = ("isolated", *LIMITS)
 RETRIES = ("interval", "backoff", "max_interval", "retry_on")
+CALL_OPTIONS = ("id", "on_conflict", "attributes")  # Only using() accepts these.
+RUN_OPTIONS = (*CALL_OPTIONS, "ordered")  # The backend's OPTIONS have no defaults for these.
 # The options that a task passes on to its run as they are. The others are Django's, or depend on the call.
 PLAIN_OPTIONS = tuple(
     name
     for name in list_options(CreatedVia.TASK)
-    if name not in ("queue", "priority", "run_at", "about", "on_duplicate", *ISOLATION, *KEYS)
+    if name not in ("queue", "priority", "run_at", "about", "on_duplicate", *ISOLATION, *KEYS, *RUN_OPTIONS)
 )
 OWN_OPTIONS = (*PLAIN_OPTIONS, *RETRIES, "at_most_once", "on_duplicate", *ISOLATION, *KEYS)
 # Django 6.0 requires these fields.
@@ -79,6 +81,7 @@ CELERY_OPTIONS = {
     "retry_backoff_max": "max_interval",
 }
 LONGEST_DEFAULT_DELAY = timedelta(hours=1)
+LONGEST_ID = 64  # Django promises that the id of a result is no longer than this.
 INTERNAL_FIELDS = ("func", "declared_name", "keeps_types", "row_keys")
 
 
@@ -96,6 +99,7 @@ class TaskOptions(TypedDict, total=False):
     partition_key: str | None
     unique: bool | str | None
     on_duplicate: OnDuplicate | None
+    ordered: bool | None
 
 
 class DecoratorOptions(TaskOptions, total=False):
@@ -119,6 +123,9 @@ class UsingOptions(TaskOptions, total=False):
     run_after: datetime | None
     backend: str | None
     about: Rows
+    id: str | None
+    on_conflict: OnConflict | None
+    attributes: Mapping[str, Any] | None
 
 
 class ScheduledTask:
@@ -155,7 +162,9 @@ class ScheduledTask:
         options: Options = backend.get_run_options(self._task, *self._call)
         # The rows in the arguments are added when the schedule fires.
         return options.changed(
-            id=None, on_duplicate="reject", about=getattr(self._task, "row_keys", ()) or None
+            id=getattr(self._task, "id", None),  # Drop the one that `id_function` has generated.
+            on_duplicate="reject",
+            about=getattr(self._task, "row_keys", ()) or None,
         )
 
 
@@ -182,6 +191,10 @@ class TaskFields(GenericTask[P, R]):
     partition_key: str | None = None
     unique: bool | str | None = None
     on_duplicate: OnDuplicate | None = None
+    ordered: bool | None = None
+    id: str | None = None
+    on_conflict: OnConflict | None = None
+    attributes: Mapping[str, Any] | None = field(default=None, hash=False)
     schedulable: bool = False
     on_failure: Handler | None = None
     about: str | Sequence[str] | None = None
@@ -218,8 +231,9 @@ class DurableTask(TaskFields[P, R]):
         """Return a copy of the task with these options changed. `None` leaves an option as it is.
 
         `queue_name`, `priority`, `backend`, `max_attempts`, `isolated`, `timeout`, `soft_timeout`,
-        `max_memory`, `expires_in`, `unique`, `on_duplicate`, `limit_key`, `partition_key` and `keep` override
-        the options of `@task`.
+        `max_memory`, `expires_in`, `unique`, `on_duplicate`, `limit_key`, `partition_key`, `ordered` and
+        `keep` override the options of `@task`. `id`, `on_conflict` and `attributes` are the same as in
+        :meth:`Workflow.using() <django_durable.Workflow.using>`, but an id can have at most 64 characters.
 
         Args:
             run_after: The earliest start, as an aware datetime. By default, the task can start at once.
@@ -306,7 +320,7 @@ def _supply_context(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]
 
 def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -> None:
     """Raise TypeError for an option that the task class doesn't have."""
-    known = [field.name for field in fields(task_class)]
+    known = [each.name for each in fields(task_class)]
     for name in names:
         if name not in known:
             options = [each for each in known if each not in INTERNAL_FIELDS]
@@ -398,6 +412,11 @@ def check_options(task: AnyTask) -> None:
     if getattr(task, "_is_checked", False):  # Each enqueue validates its task, but the options can't change.
         return
     check_values({name: getattr(task, name, None) for name in OWN_OPTIONS})
+    given = {name: value for name in CALL_OPTIONS if (value := getattr(task, name, None)) is not None}
+    if given and len(Options(**given).id or "") > LONGEST_ID:
+        raise InvalidOption(
+            f"the id of a task can have at most {LONGEST_ID} characters. Use its hash instead."
+        )
     get_handler(task)
     get_about(task)
     for name in KEYS:
@@ -531,8 +550,8 @@ def task(function: Callable[..., Any] | None = None, /, *, backend: str = "defau
         aliases: Former names, such as the old path of a task that you have moved. Defaults to `()`. A task
             with `name` or `aliases` must be in a `tasks.py` or `workflows.py`, or be imported by one.
 
-    `limit_key`, `partition_key`, `schedulable`, `on_failure`, `keep` and `about` are the same as for
-    :func:`@workflow <django_durable.workflow>`.
+    `limit_key`, `partition_key`, `ordered`, `schedulable`, `on_failure`, `keep` and `about` are the same as
+    for :func:`@workflow <django_durable.workflow>`.
 
     Example::
 
@@ -542,8 +561,9 @@ def task(function: Callable[..., Any] | None = None, /, *, backend: str = "defau
 
         result = refund.enqueue(42)
     """
-    if "run_after" in options:
-        raise TypeError("run_after applies to a single call. Use my_task.using(run_after=...).enqueue().")
+    for name in ("run_after", *CALL_OPTIONS):
+        if name in options:
+            raise TypeError(f"{name} applies to a single call. Use my_task.using({name}=...).enqueue().")
 
     def declare(function: Callable[..., Any]) -> AnyTask:
         task_backend = task_backends[backend]

@@ -28,7 +28,8 @@ def create_result(
 
 def create_local_result(task: AnyTask, args: Sequence[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
     """Create a TaskResult for a task that isn't stored in the database, as in `call()` or a test backend."""
-    return create_result(task, args, kwargs, id=uuid4().hex, enqueued_at=timezone.now())
+    result_id = getattr(task, "id", None) or uuid4().hex
+    return create_result(task, args, kwargs, id=result_id, enqueued_at=timezone.now())
 
 
 def mark_started(result: TaskResult[..., Any], worker_id: str) -> None:

@@ -110,8 +110,6 @@ def _wait_for_result(run: Handle, wait: timedelta | bool) -> Any:
 
 def _prepare_task(path: str, given: dict[str, Any]) -> Any:
     """Return the Django task at this dotted path, with the command's options applied."""
-    if "id" in given:
-        raise CommandError("a task gets its id from the backend; enqueue it without --id")
     names = {"queue": "queue_name", "delay": "run_after"}
     options = {names.get(name, name): value for name, value in given.items()}
     if "run_after" in options:
