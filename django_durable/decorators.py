@@ -25,11 +25,12 @@ from typing import (
 
 from asgiref.sync import markcoroutinefunction, sync_to_async
 
+from django_durable.core.bulk_calls import Calls, parse_calls
 from django_durable.core.options import CreatedVia, OnDuplicate, Options, list_options
 from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import mark_alters_data
 from django_durable.exceptions import InvalidOption
-from django_durable.exceptions.messages import check_option_names, quoted, suggestion
+from django_durable.exceptions.messages import check_option_names, suggestion
 from django_durable.payloads.row_keys import Rows, build_row_keys
 from django_durable.registry import (
     Isolation,
@@ -93,7 +94,6 @@ T = TypeVar("T")
 
 # Each method with a result has two overloads. The first matches an async function and unwraps its coroutine.
 Async = Coroutine[Any, Any, T]
-Calls = Iterable[tuple[tuple[Any, ...], dict[str, Any]]]
 Backoff = float | Callable[[int, Any], timedelta | float]
 
 
@@ -290,7 +290,7 @@ class Enqueuer(Generic[P, R]):
 
             runs = fulfil.enqueue_many(((order_id,), {}) for order_id in [1, 2, 3])
         """
-        checked = [_parse_call(number, call) for number, call in enumerate(calls)]
+        checked = parse_calls(calls)
         for args, kwargs in checked:
             self.declaration.check_call(args, kwargs)
         handles: list[Handle] = _import_children().enqueue_many(self.declaration.name, self.options, checked)
@@ -402,17 +402,6 @@ class Workflow(Enqueuer[P, R]):
 mark_alters_data(Enqueuer, "enqueue", "enqueue_many", "start")
 mark_alters_data(Debounced, "enqueue")
 mark_alters_data(Workflow, "call")
-
-
-def _parse_call(number: int, call: Any) -> tuple[tuple[Any, ...], dict[str, Any]]:
-    try:
-        args, kwargs = call
-        return tuple(args), dict(kwargs)
-    except (TypeError, ValueError):
-        raise InvalidOption(
-            f"enqueue_many() expected a pair of args and kwargs, such as ((1,), {{}}), for call {number}, "
-            f"got {quoted(call)}"
-        ) from None
 
 
 class BoundStep(functools.partial[Any]):

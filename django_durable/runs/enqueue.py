@@ -244,6 +244,26 @@ class EnqueueResult(NamedTuple):
     created_at: datetime | None
 
 
+class NewRuns(NamedTuple):
+    """The runs that one `enqueue_many()` inserts. `inputs` has the serialized arguments of each."""
+
+    name: str
+    options: Options
+    inputs: list[str]
+    own_options: Sequence[Options] = ()  # those of each run, if its keys or `about` depend on its arguments
+    headers: Mapping[str, Any] = NO_HEADERS
+    makes_queue: bool = False
+
+    @classmethod
+    def of_workflow(cls, name: str, options: Options, calls: Sequence[Call]) -> NewRuns:
+        known = workflows.get(name) if name in workflows else None
+        names = known.parameters if known else ()
+        inputs = [serializer.encode_call(*call, names) for call in calls]
+        if known and known.depends_on_arguments(options):
+            return cls(name, options, inputs, [known.fill_options(options, *call) for call in calls])
+        return cls(name, options, inputs)
+
+
 class ScheduledRun(NamedTuple):
     """A run to enqueue for one occurrence of a schedule.
 
@@ -287,7 +307,7 @@ def enqueue_one(
     If the run is a duplicate, return the existing run or raise an exception, as `options` specifies.
     """
     using = using or routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
-    _warn_about_other_transaction(using)
+    warn_about_other_transaction(using)
     _warn_about_early_expiry(name, options)
     params = run_params(name, options, parent, [given], headers)
     workflow_id = options.id or uuid7()
@@ -321,7 +341,7 @@ def enqueue_many(name: str, options: Options, calls: Sequence[Call]) -> list[str
     """
     if options.id is not None or options.deduplication_id is not None:
         raise_shared_identity()
-    return insert_many(name, options, uuid7s(len(calls)), calls, NO_PARENT)
+    return list(insert_many(NewRuns.of_workflow(name, options, calls), uuid7s(len(calls))))
 
 
 def enqueue_scheduled(
@@ -348,16 +368,14 @@ def hash_scheduled_call(name: str, options: Options, given: str, serialization: 
     return workflows.get(name).hash_scheduled_call(options, given, serialization)
 
 
-def enqueue_children(
-    name: str, options: Options, calls: Sequence[Call], parent: tuple[str, int], *, restarts: int = 0
-) -> list[str]:
-    """Enqueue many children. Return their ids, made of the parent's id, the step number and an index."""
+def enqueue_children(runs: NewRuns, parent: tuple[str, int], *, restarts: int = 0) -> dict[str, int]:
+    """Like `insert_many()`, with ids that are made of the parent's id, the step number and an index."""
     using = routing.current()
     while True:
-        ids = find_free_ids(parent, range(1, len(calls) + 1), using, restarts + 1)
+        ids = find_free_ids(parent, range(1, len(runs.inputs) + 1), using, restarts + 1)
         try:
             with transaction.atomic(using=using):
-                return insert_many(name, options, ids, calls, parent)
+                return insert_many(runs, ids, parent)
         except WorkflowIDInUse:  # Another transaction has taken one of the ids since the check.
             continue
 
@@ -374,12 +392,13 @@ def build_children(
     """Return a dict of column values for each child run that a workflow starts, without inserting any."""
     routing.for_enqueue(options.queue, from_body=True)
     _warn_about_early_expiry(name, options)
-    inputs = _encode_all(name, calls)
+    runs = NewRuns.of_workflow(name, options, calls)
+    inputs = runs.inputs
     shared = run_params(name, options, parent, inputs)
     # `restarts` counts the parent's continue_as_new() calls, after which its step numbers repeat.
     if not is_many:
         return [{**shared, "id": build_child_id(parent, counter=restarts + 1), "input": inputs[0]}]
-    columns = _build_columns(name, options, calls, shared["headers"])
+    columns = _build_columns(runs.own_options, shared["headers"])
     children = []
     for index, text in enumerate(inputs):
         child = {**shared, "input": text, "id": build_child_id(parent, index + 1, counter=restarts + 1)}
@@ -392,53 +411,50 @@ def build_children(
     return children
 
 
-def _build_columns(
-    name: str, options: Options, calls: Sequence[Call], headers: str
-) -> dict[str, Sequence[Any]]:
+def _build_columns(own: Sequence[Options], headers: str) -> dict[str, Sequence[Any]]:
     """Return the options that differ between runs enqueued in bulk, as {name: [one value per run]}."""
-    known = workflows.get(name) if name in workflows else None
     columns: dict[str, Sequence[Any]] = {}
-    if known and known.depends_on_arguments(options):
-        own = [known.fill_options(options, *call) for call in calls]
+    if own:
         columns["limit_keys"] = [each.limit_key for each in own]
         columns["partition_keys"] = [each.partition_key for each in own]
-        if known.about:
+        if any(each.about for each in own):
             common = json.loads(headers)
             columns["own_headers"] = [_json(merge_headers(common, build_about_headers(each))) for each in own]
     return columns
 
 
-def insert_many(
-    name: str, options: Options, ids: list[str], calls: Sequence[Call], parent: Parent
-) -> list[str]:
-    """Insert one run per call, with the given ids, and return those ids.
+def insert_many(runs: NewRuns, ids: list[str], parent: Parent = NO_PARENT) -> dict[str, int]:
+    """Insert the runs with the given ids. Return {run id: creation time in microseconds}, in that order.
 
     The runs are inserted in one transaction. If they are child runs and an id is taken, raise
     WorkflowIDInUse; the caller must then roll back.
     """
-    using = routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
-    _warn_about_other_transaction(using)
-    _warn_about_early_expiry(name, options)
-    inputs = _encode_all(name, calls)
-    params = run_params(name, options, parent, inputs)
-    columns = {"ids": ids, "inputs": inputs, **_build_columns(name, options, calls, params["headers"])}
-    batches = list(batch_slices(list(map(len, columns["inputs"]))))
+    using = routing.for_enqueue(runs.options.queue, from_body=parent != NO_PARENT)
+    warn_about_other_transaction(using)
+    _warn_about_early_expiry(runs.name, runs.options)
+    params = run_params(runs.name, runs.options, parent, runs.inputs, runs.headers)
+    columns = {"ids": ids, "inputs": runs.inputs, **_build_columns(runs.own_options, params["headers"])}
+    batches = list(batch_slices(list(map(len, runs.inputs))))
+    created = dict.fromkeys(ids, 0)
     with transaction.atomic(using=using, savepoint=False) if len(batches) > 1 else nullcontext():
         for batch in batches:
             arrays = {column: text_array(values[batch]) for column, values in columns.items()}
-            _insert_all(ids[batch], NO_COLUMNS | arrays | params, using)
-    return ids
+            created |= _insert_all(ids[batch], NO_COLUMNS | arrays | params, using, runs.makes_queue)
+    return created
 
 
-def _insert_all(ids: list[str], params: dict[str, Any], using: str) -> None:
+def _insert_all(ids: list[str], params: dict[str, Any], using: str, makes_queue: bool) -> dict[str, int]:
     if params["parent"] is None:
-        answer = statements.fetch("insert_runs_with_new_ids", params, using)
+        ((queue_exists, created),) = statements.fetch("insert_runs_with_new_ids", params, using)
+        if makes_queue and not queue_exists:
+            _create_queue(params["queue"], using)
         notify_workers(using, _choose_subject(params))
-        _announce(ids, params, using, queue_exists=answer[0][0])
-    else:
-        inserted = _insert("insert_runs", params, using)
-        if taken := set(ids) - inserted.keys():
-            raise WorkflowIDInUse(min(taken))
+        _announce(ids, params, using, queue_exists=queue_exists or makes_queue)
+        return dict.fromkeys(ids, int(created))
+    inserted = _insert("insert_runs", params, using, makes_queue=makes_queue)
+    if taken := set(ids) - inserted.keys():
+        raise WorkflowIDInUse(min(taken))
+    return inserted
 
 
 def encoded(name: str, call: Call) -> str:
@@ -447,11 +463,6 @@ def encoded(name: str, call: Call) -> str:
     If an argument can't be stored, the error names its parameter, provided that the workflow is registered.
     """
     return serializer.encode_call(*call, names=workflows.get(name).parameters if name in workflows else ())
-
-
-def _encode_all(name: str, calls: Sequence[Call]) -> list[str]:
-    names = workflows.get(name).parameters if name in workflows else ()
-    return [serializer.encode_call(*call, names) for call in calls]
 
 
 def raise_shared_identity() -> NoReturn:
@@ -470,14 +481,17 @@ def _insert(
     queue_exists = not answer or answer[0][2]
     # The queues of another library's tasks, such as Celery's, need no declaration.
     if not queue_exists and (makes_queue or workflows.find_adapter(params["name"])):
-        # If the settings declare the queue, this creates it with its limits.
-        create_missing_queues(using)
-        Queue.objects.using(using).get_or_create(name=params["queue"])
+        _create_queue(params["queue"], using)
         queue_exists = True
     if inserted:
         notify_workers(using, _choose_subject(params))
         _announce(list(inserted), params, using, queue_exists=queue_exists)
     return inserted
+
+
+def _create_queue(name: str, using: str) -> None:
+    create_missing_queues(using)  # If the settings declare the queue, this creates it with its limits.
+    Queue.objects.using(using).get_or_create(name=name)
 
 
 def _choose_subject(params: dict[str, Any]) -> str:
@@ -588,7 +602,7 @@ def _warn_about_early_expiry(name: str, options: Options) -> None:
         logger.warning(EXPIRES_EARLY, name, (due - now).total_seconds(), (expiry - now).total_seconds())
 
 
-def _warn_about_other_transaction(using: str) -> None:
+def warn_about_other_transaction(using: str) -> None:
     """Log a warning if the caller's transaction is on another database and can't roll back the enqueue."""
     if len(list(connections)) == 1 or connections[using].in_atomic_block:
         return

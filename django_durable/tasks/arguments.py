@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from django.utils.datastructures import MultiValueDict
 
+from django_durable.core.options import Options
 from django_durable.exceptions import NotSerializable
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import Reference
@@ -34,6 +35,15 @@ class TaskCall(NamedTuple):
     args: list[Any]
     kwargs: dict[str, Any]
     is_json: bool
+
+
+class PlannedRun(NamedTuple):
+    """A task call with the options of its run, and the ids and hashes that a duplicate of it may have."""
+
+    call: TaskCall
+    options: Options
+    ids: Sequence[str] = ()
+    hashes: Sequence[str] = ()
 
 
 def keeps_types(task: AnyTask) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from copy import deepcopy
 from datetime import datetime
-from functools import cached_property, lru_cache
+from functools import cached_property, lru_cache, partial
 from typing import Any
 from uuid import uuid4
 
@@ -17,18 +17,18 @@ from django.utils import timezone
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
+from django_durable.core.bulk_calls import map_calls
 from django_durable.core.header_keys import TASK_HEADER
-from django_durable.core.options import Options
+from django_durable.core.options import OnDuplicate, Options
 from django_durable.database.statements import aware, is_storable
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
-from django_durable.registry import Limits, isolated_steps
+from django_durable.registry import Call, Limits, isolated_steps
 from django_durable.tasks import contract
 from django_durable.tasks.arguments import (
+    PlannedRun,
     TaskCall,
     check_storable,
-    keeps_types,
-    normalize_call,
     normalize_result,
 )
 from django_durable.tasks.attempts import build_context
@@ -45,6 +45,7 @@ from django_durable.tasks.contract import (
     task_started,
 )
 from django_durable.tasks.declaration import (
+    KEYS,
     LIMITS,
     OWN_OPTIONS,
     PLAIN_OPTIONS,
@@ -52,12 +53,12 @@ from django_durable.tasks.declaration import (
     RUN_OPTIONS,
     DurableTask,
     build_retry_policy,
-    check_call,
     check_options,
     check_values,
     get_limits,
     list_row_keys,
     name_arguments,
+    prepare_arguments,
 )
 from django_durable.tasks.results import create_local_result, describe_error, mark_started, update_result
 from django_durable.tasks.uniqueness import list_call_hashes, list_deduplication_ids
@@ -91,9 +92,7 @@ class BaseBackend(BaseTaskBackend):
     def prepare_call(self, task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> TaskCall:
         """Validate the task and its arguments. Return the arguments as its function will receive them."""
         self.validate_task(task)
-        if keeps_types(task):
-            check_call(task, args, kwargs)
-        return normalize_call(task, args, kwargs)
+        return prepare_arguments(task, args, kwargs)
 
 
 class LocalBackend(BaseBackend):
@@ -164,7 +163,7 @@ class DurableBackend(BaseBackend):
                 raise InvalidOption("on_duplicate needs unique, which says what counts as a duplicate")
             if (ordered := getattr(task, "ordered", None)) is not None:  # It depends on two other options.
                 given = self._merge_options(task)
-                on_duplicate = given.get("on_duplicate") or "reject"
+                on_duplicate: OnDuplicate = given.get("on_duplicate") or "reject"
                 Options(ordered=ordered, limit_key=given.get("limit_key"), on_duplicate=on_duplicate)
             if getattr(task, "interval", None) or getattr(task, "max_interval", None):
                 build_retry_policy(self.get_retry_options(task))  # The other one may come from the settings.
@@ -184,24 +183,49 @@ class DurableBackend(BaseBackend):
         from django_durable.workflows.calls.task_calls import unrecorded_in_task_transaction
 
         call = self.prepare_call(task, args, kwargs)
-        given = self._merge_options(task)
-        if given.get("unique") is True:
-            check_storable(call)  # Refuse arguments that can't be stored before they are hashed.
-        ids, hashes = self.identify_call(task, call.args, call.kwargs) if "unique" in given else ([], [])
-        options = self._build_options(task, given, call.args, call.kwargs, ids)
+        run = self._plan_run(task, self._merge_options(task), call)
         warn_if_thread_of_body()
         if is_plain_call():
-            return storage.enqueue_directly(self, task, call, options, ids, hashes)
+            return storage.enqueue_directly(self, task, run)
         with unrecorded_in_task_transaction():
             return perform(
                 "enqueue()",
-                lambda: storage.begin_enqueue(self, task, call, options, ids, hashes),
+                lambda: storage.begin_enqueue(self, task, run),
                 task.module_path,
                 args,
                 kwargs,
             )
 
     aenqueue = twin(enqueue)
+
+    def enqueue_calls(self, task: AnyTask, calls: Sequence[Call]) -> Any:
+        """Implement a task's `enqueue_many()`. In a workflow function, this is a single recorded step."""
+        from django_durable.tasks.bulk import BulkEnqueue
+        from django_durable.workflows.calls.task_calls import unrecorded_in_task_transaction
+
+        self.validate_task(task)
+        prepared = map_calls(lambda call: prepare_arguments(task, *call), calls)
+        given = self._merge_options(task)
+        if self._depends_on_call(task, given):
+            runs = map_calls(partial(self._plan_run, task, given), prepared)
+        else:
+            options = self._build_options(task, given, [], {}, [])
+            runs = [PlannedRun(call, options) for call in prepared]
+        with unrecorded_in_task_transaction():
+            return perform("enqueue_many()", BulkEnqueue(self, task, runs).begin, task.module_path, calls)
+
+    aenqueue_calls = twin(enqueue_calls)
+
+    def _plan_run(self, task: AnyTask, given: dict[str, Any], call: TaskCall) -> PlannedRun:
+        if given.get("unique") is True:
+            check_storable(call)  # Refuse arguments that can't be stored before they are hashed.
+        ids, hashes = self.identify_call(task, call.args, call.kwargs) if "unique" in given else ([], [])
+        return PlannedRun(call, self._build_options(task, given, call.args, call.kwargs, ids), ids, hashes)
+
+    def _depends_on_call(self, task: AnyTask, given: dict[str, Any]) -> bool:
+        """Return whether the options of a run may differ between two calls of the task."""
+        has_template = any("{" in str(given.get(name)) for name in KEYS)
+        return bool(has_template or given.get("unique") or self._id_function or getattr(task, "about", None))
 
     def get_result(self, result_id: str) -> TaskResult[..., Any]:
         from django_durable.models import WorkflowStatus

@@ -6,6 +6,7 @@ import warnings
 from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
 from dataclasses import FrozenInstanceError, dataclass, field, fields, replace
 from datetime import datetime, timedelta
+from functools import partial
 from inspect import BoundArguments
 from typing import (
     TYPE_CHECKING,
@@ -23,6 +24,9 @@ from typing import (
     overload,
 )
 
+from asgiref.sync import sync_to_async
+
+from django_durable.core.bulk_calls import Calls, map_calls, parse_calls
 from django_durable.core.options import CreatedVia, OnConflict, OnDuplicate, Options, list_options
 from django_durable.core.retry import BackoffFunction, RetryOn, RetryPolicy
 from django_durable.core.validators import check_boolean, check_duration, check_template
@@ -31,6 +35,7 @@ from django_durable.exceptions.messages import suggestion
 from django_durable.payloads.imports import find_loaded
 from django_durable.payloads.row_keys import RowKey, Rows, build_row_keys
 from django_durable.registry import (
+    Call,
     Isolation,
     Limits,
     WorkflowDeclaration,
@@ -45,7 +50,7 @@ from django_durable.registry import (
     workflows,
 )
 from django_durable.tasks import contract
-from django_durable.tasks.arguments import keeps_types
+from django_durable.tasks.arguments import TaskCall, check_storable, keeps_types, normalize_call
 from django_durable.tasks.attempts import TaskContext, build_context
 from django_durable.tasks.contract import AnyTask, BaseTaskBackend, GenericTask, TaskResult, task_backends
 from django_durable.tasks.results import create_local_result, mark_started
@@ -168,8 +173,53 @@ class ScheduledTask:
         )
 
 
+class BulkTask(GenericTask[P, R]):
+    """Django's `Task` with `enqueue_many()`. `@task` uses it for backends without their own task class."""
+
+    def enqueue_many(self, calls: Calls) -> list[TaskResult[P, R]]:
+        """Enqueue the task for each `(args, kwargs)` pair in `calls`, and return the results in that order.
+
+        Either all the calls are stored, or none. If one is invalid, the error gives its position. This is
+        much faster than a loop, unless the task is `unique` or the backend has an `id_function`. Other
+        backends than `DurableBackend` get the calls one by one, after they have all been checked.
+
+        Example::
+
+            results = send_receipt.enqueue_many(((order_id,), {}) for order_id in [1, 2, 3])
+        """
+        backend = self.get_backend()
+        pairs = self._parse_calls(calls)
+        if hasattr(backend, "enqueue_calls"):
+            return list(backend.enqueue_calls(self, pairs))
+        map_calls(partial(_check_for_other_backend, self, backend), pairs)
+        return [backend.enqueue(self, list(args), kwargs) for args, kwargs in pairs]
+
+    async def aenqueue_many(self, calls: Calls) -> list[TaskResult[P, R]]:
+        backend = self.get_backend()
+        if hasattr(backend, "aenqueue_calls"):
+            return list(await backend.aenqueue_calls(self, self._parse_calls(calls)))
+        return await sync_to_async(self.enqueue_many)(calls)
+
+    def _parse_calls(self, calls: Calls) -> list[Call]:
+        if getattr(self, "id", None) is not None:
+            raise InvalidOption("the runs of enqueue_many() cannot share an id")
+        return parse_calls(calls)
+
+
+def _check_for_other_backend(task: AnyTask, backend: BaseTaskBackend, pair: Call) -> None:
+    """Raise the error with which a backend other than DurableBackend would refuse this call."""
+    check_call(task, *pair)
+    call = normalize_call(task, *pair)
+    if call.is_json:
+        return
+    if issubclass(backend.task_class, DurableTask):
+        check_storable(call)
+    else:
+        contract.normalize_json([call.args, call.kwargs])
+
+
 @dataclass(frozen=True, kw_only=True)
-class TaskFields(GenericTask[P, R]):
+class TaskFields(BulkTask[P, R]):
     """The fields of DurableTask. They are separate because a frozen dataclass can't define __setattr__()."""
 
     declared_name: str | None = None  # the `name` option; Django's Task.name is the function's name
@@ -452,6 +502,13 @@ def check_call(task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) ->
         raise TypeError(f"task {get_run_name(task)!r} cannot be called with these arguments: {mismatch}")
 
 
+def prepare_arguments(task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> TaskCall:
+    """Validate the arguments of a call, and return them as the task's function will receive them."""
+    if keeps_types(task):
+        check_call(task, args, kwargs)
+    return normalize_call(task, args, kwargs)
+
+
 def bind_call(task: AnyTask, args: Iterable[Any], kwargs: Mapping[str, Any]) -> BoundArguments:
     """Bind a call to the task's function, with a placeholder for its context, or raise TypeError."""
     return get_signature(task.func).bind(*["context"] * task.takes_context, *args, **kwargs)
@@ -568,7 +625,7 @@ def task(function: Callable[..., Any] | None = None, /, *, backend: str = "defau
     def declare(function: Callable[..., Any]) -> AnyTask:
         task_backend = task_backends[backend]
         caller = f"@task with the {type(task_backend).__name__} of TASKS[{backend!r}]"
-        task_class = task_backend.task_class
+        task_class = BulkTask if task_backend.task_class is contract.Task else task_backend.task_class
         given = {key: value for key, value in options.items() if value is not None or key not in DEFAULTS}
         if issubclass(task_class, DurableTask):
             aliases = check_string_list("aliases", given.pop("aliases", ()))

@@ -105,8 +105,9 @@ def _execute_ready(value: Any) -> None:
             draining.execute_ready()
     finally:
         is_eager.reset(token)
-    if hasattr(value, "refresh"):  # Unlike a handle, the result of a task is a snapshot.
-        value.refresh()
+    for each in value if isinstance(value, list) else [value]:
+        if hasattr(each, "refresh"):  # Unlike a handle, the result of a task is a snapshot.
+            each.refresh()
     raise_errors = _blocks[-1].raise_errors if _blocks else None
     if settings().eager_raise_errors if raise_errors is None else raise_errors:
         draining.raise_first_error()

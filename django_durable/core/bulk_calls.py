@@ -1,0 +1,46 @@
+"""Checks the calls that `enqueue_many()` receives, and says in an error which of them is invalid."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Any, TypeVar
+
+from django_durable.exceptions import DurableError, InvalidOption
+from django_durable.exceptions.messages import quoted
+
+T = TypeVar("T")
+R = TypeVar("R")
+
+Calls = Iterable[tuple[tuple[Any, ...], dict[str, Any]]]
+
+
+def parse_calls(calls: Calls) -> list[tuple[tuple[Any, ...], dict[str, Any]]]:
+    """Return the calls as a list of (args, kwargs), or raise InvalidOption if one is not such a pair."""
+    return [_parse_call(number, call) for number, call in enumerate(calls)]
+
+
+def _parse_call(number: int, call: Any) -> tuple[tuple[Any, ...], dict[str, Any]]:
+    try:
+        args, kwargs = call
+        return tuple(args), dict(kwargs)
+    except (TypeError, ValueError):
+        raise InvalidOption(
+            f"enqueue_many() expected a pair of args and kwargs, such as ((1,), {{}}), for call {number}, "
+            f"got {quoted(call)}"
+        ) from None
+
+
+def map_calls(function: Callable[[T], R], calls: Iterable[T]) -> list[R]:
+    """Return the result of `function` for each call. If it raises, add the call's position to the error."""
+    results: list[R] = []
+    for call in calls:
+        try:
+            results.append(function(call))
+        except Exception as error:
+            position = f"call {len(results)} of enqueue_many(), counting from 0"
+            if isinstance(error, DurableError | TypeError | ValueError) and len(error.args) == 1:
+                error.args = (f"{error} ({position})",)
+            else:  # Its arguments are more than a message.
+                error.add_note(f"This was {position}.")
+            raise
+    return results

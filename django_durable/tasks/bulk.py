@@ -1,0 +1,126 @@
+"""Stores the calls of a task's `enqueue_many()` in one transaction."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cache, partial
+from typing import Any
+
+from django_durable.core.bulk_calls import map_calls
+from django_durable.core.record_names import ENQUEUE_MANY
+from django_durable.core.run import from_microseconds
+from django_durable.database import routing
+from django_durable.database.retry import run_in_transaction
+from django_durable.models import WorkflowStatus
+from django_durable.payloads import serializer
+from django_durable.registry import Call
+from django_durable.runs.enqueue import (
+    EnqueueResult,
+    NewRuns,
+    enqueue_children,
+    insert_many,
+    warn_about_other_transaction,
+)
+from django_durable.runs.ids import IDS_PER_QUERY, find_free_ids, uuid7s
+from django_durable.tasks import storage
+from django_durable.tasks.arguments import PlannedRun
+from django_durable.tasks.contract import AnyTask, BaseTaskBackend, TaskResult
+from django_durable.tasks.declaration import get_run_name
+from django_durable.tasks.results import create_result
+from django_durable.workflows.calls.base import guarded
+from django_durable.workflows.calls.children import inherit_rows
+from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
+from django_durable.workflows.replay.records import Operation, at_once, converted
+from django_durable.workflows.runtime.context import WorkflowContext
+
+
+class BulkEnqueue:
+    """One call of `enqueue_many()`, whose runs have been checked and planned."""
+
+    def __init__(self, backend: BaseTaskBackend, task: AnyTask, runs: list[PlannedRun]) -> None:
+        self.backend = backend
+        self.task = task
+        self.runs = runs
+        self.calls: list[Call] = [(tuple(run.call.args), run.call.kwargs) for run in runs]
+        # Only a single insert can find the run that has taken an id or a deduplication id.
+        self.may_conflict = any(run.ids or run.options.id for run in runs)
+
+    def begin(self) -> Operation:
+        """Return an `Operation` that enqueues the runs and produces their TaskResults."""
+        context = storage.get_recording_context()
+        if context is None:
+            return at_once(self._enqueue_directly)
+        insert = partial(self._enqueue_children, context)
+        start = record_enqueue(context, Enqueue(ENQUEUE_MANY, get_run_name(self.task), self.calls, insert))
+        return converted(start, partial(self._read_results, context))
+
+    def _enqueue_directly(self) -> list[TaskResult[..., Any]]:
+        if not self.runs:
+            return []
+        if self.may_conflict:
+            using = routing.for_enqueue(self.task.queue_name)
+            warn_about_other_transaction(using)
+            insert = partial(storage.insert_unrecorded, self.backend, self.task)
+            return self._announce(run_in_transaction(partial(map_calls, insert, self.runs), using))
+        created = guarded(partial(insert_many, self._encode(), uuid7s(len(self.runs))))
+        return self._announce(_list_enqueued(created))
+
+    def _enqueue_children(self, context: WorkflowContext, number: int, _calls: Sequence[Call]) -> list[str]:
+        if not self.runs:
+            return []
+        parent, restarts = (context.run.id, number), context.run.restarts
+        if self.may_conflict:
+            ids = iter(find_free_ids(parent, range(1, len(self.runs) + 1), context.using, restarts + 1))
+
+            def insert(run: PlannedRun) -> EnqueueResult:
+                options = run.options.changed(id=run.options.id or next(ids))
+                return storage.insert_child(
+                    self.backend, self.task, run._replace(options=options), context, number
+                )
+
+            enqueued = map_calls(insert, self.runs)
+        else:
+            runs = self._encode()
+            runs = runs._replace(
+                options=inherit_rows(context, runs.options),
+                own_options=[inherit_rows(context, each) for each in runs.own_options],
+            )
+            enqueued = _list_enqueued(enqueue_children(runs, parent, restarts=restarts))
+        return [result.id for result in self._announce(enqueued)]
+
+    def _encode(self) -> NewRuns:
+        inputs = map_calls(lambda call: serializer.encode_call(*call), self.calls)
+        is_json = all(run.call.is_json for run in self.runs)
+        headers = storage.build_call_headers(self.backend, self.task, is_json=is_json)
+        options = self.runs[0].options
+        runs = NewRuns(get_run_name(self.task), options, inputs, headers=headers, makes_queue=True)
+        if all(run.options is options for run in self.runs):
+            return runs
+        return runs._replace(
+            options=options.changed(about=None), own_options=[run.options for run in self.runs]
+        )
+
+    def _announce(self, enqueued: list[EnqueueResult]) -> list[TaskResult[..., Any]]:
+        return [
+            storage.announce(self.backend, self.task, run.call, each)
+            for run, each in zip(self.runs, enqueued, strict=True)
+        ]
+
+    def _read_results(self, context: WorkflowContext, ids: list[str]) -> list[TaskResult[..., Any]]:
+        context.enqueued_tasks.update(dict.fromkeys(ids, self.task))
+        results: dict[str, TaskResult[..., Any]] = {}
+        for start in range(0, len(ids), IDS_PER_QUERY):
+            rows = WorkflowStatus.objects.using(context.using).filter(
+                pk__in=ids[start : start + IDS_PER_QUERY]
+            )
+            results |= {row.pk: storage.build_result(row) for row in rows}
+        # A run may have been deleted, but a replay must still get past this call.
+        calls = dict(zip(ids, self.calls, strict=False))
+        return [
+            results.get(each) or create_result(self.task, *calls.get(each, ((), {})), id=each) for each in ids
+        ]
+
+
+def _list_enqueued(created: dict[str, int]) -> list[EnqueueResult]:
+    to_datetime = cache(from_microseconds)  # The runs of one statement share their time.
+    return [EnqueueResult(run_id, to_datetime(at)) for run_id, at in created.items()]
