@@ -71,6 +71,20 @@ def test_a_bulk_action_requires_an_upgraded_worker_if_its_search_term_contains_a
     assert statuses(name="admin.job") == [Status.ENQUEUED]
 
 
+@pytest.mark.usefixtures("_few_at_once")
+def test_a_bulk_action_on_interrupted_runs_requires_an_upgraded_worker(admin_client):
+    ExecutorFactory(format=9)
+    failed(3, queue="mail")
+    WorkflowStatus.objects.update(activity=[{"event": "interrupt"}])
+    failed(1)
+    question = ask(admin_client, "retry", interrupted="1")
+    assert question.context["lacks_worker"]
+    admin_client.post(question.context["address"])
+    execute_claimed(claim(WorkflowStatus.objects.get(name=bulk.NAME), ExecutorFactory(format=10).pk))
+    assert statuses(name="admin.job", queue="mail") == [Status.ENQUEUED]
+    assert statuses(name="admin.job", queue="default") == [Status.ERROR]
+
+
 def test_a_bulk_action_is_refused_on_an_unfiltered_list(admin_client):
     failed(1)
     response = ask(admin_client, "retry")

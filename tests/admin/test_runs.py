@@ -125,7 +125,7 @@ class TestRunList:
         for _ in range(5):
             QueueFactory()
         filters = {spec.title: spec for spec in admin_client.get(LIST).context["cl"].filter_specs}
-        assert set(filters) == {"time created", "time finished", "level", "queue", "workflow"}
+        assert set(filters) == {"time created", "time finished", "level", "interruption", "queue", "workflow"}
         assert len(filters["queue"].lookup_choices) == 2
         assert len(filters["workflow"].lookup_choices) == 2
 

@@ -18,10 +18,10 @@ from django.db import DataError, Error, OperationalError, connection, transactio
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from django_durable import control, health, retrieve
+from django_durable import control, health, retrieve, uuid4, workflow
 from django_durable.core.retry import Backoff
 from django_durable.exceptions import StepProcessDied, StepTimeout
-from django_durable.testing import crash_at, drain, fail_step, shift
+from django_durable.testing import advance, crash_at, drain, fail_step, shift
 from tests.celery_adapter.project import Hooked, add, calls, echo, fail, total
 from tests.support.crashes import die
 
@@ -441,6 +441,25 @@ def test_an_at_most_once_task_is_repeated_only_by_a_manual_retry(task, disturb, 
     restart(result.id)
     drain()
     assert calls == ["charge", "refund", "charge", "ship"]
+
+
+def test_an_at_most_once_task_is_not_repeated_by_the_automatic_retry_of_its_parent(task):
+    @task(at_most_once=True)
+    def charge():
+        calls.append("charge")
+        if len(calls) == 1:
+            die()
+
+    @workflow(name="checkout", max_attempts=3)
+    def checkout():
+        retrieve(charge.apply_async(task_id=str(uuid4())).id).result()
+
+    run = checkout.enqueue()
+    advance(3600)
+    assert (run.status, run.record.attempt, calls) == ("ERROR", 3, ["charge"])
+    run.retry()
+    drain()
+    assert (run.status, calls) == ("SUCCESS", ["charge", "charge"])
 
 
 @pytest.mark.parametrize("victim", ["worker", "process"])

@@ -17,7 +17,7 @@ from django_durable import control, get_event, read_stream, retrieve, send
 from django_durable.claims.claimer import Claimer
 from django_durable.core import formats
 from django_durable.models import Executor, Limit, Message, WorkflowStatus
-from django_durable.testing import crash_at, drain, shift
+from django_durable.testing import advance, crash_at, drain, shift
 from django_durable.testing.draining import EndlessDrain
 from tests.factories import ExecutorFactory
 from tests.meta.tree import ROOT
@@ -225,6 +225,23 @@ def test_the_previous_release_does_not_repeat_the_calls_that_a_task_has_set_asid
     with worker(PREVIOUS):
         assert run.result(timeout=30) == PREVIOUS
     assert sorted(Message.objects.values_list("workflow_id", flat=True)) == ["a", "b", "c"]
+
+
+def test_a_worker_of_release_0_9_leaves_a_task_with_at_most_once_alone(worker, settings):
+    backend = {"BACKEND": "django_durable.tasks.DurableBackend"}
+    settings.TASKS = {"default": backend}
+    from tests.releases.mixed.tasks import get_release
+
+    # The old worker has the settings and the code from before the option was added.
+    settings.TASKS = {"default": backend | {"OPTIONS": {"at_most_once": True}}}
+    kept = [retrieve(each.id) for each in [get_release.enqueue(), *get_release.enqueue_many([((), {})])]]
+    settings.TASKS = {"default": backend}
+    behind = get_release.using(id="behind", attributes={"batch": 7}, limit_key="key", ordered=True).enqueue()
+    with worker("0.9.0"):
+        assert retrieve(behind.id).result(timeout=30) == "0.9.0"
+    assert [(run.record.claims, run.record.started_at) for run in kept] == [(0, None)] * 2
+    advance(3600)
+    assert [run.result_now for run in kept] == [TODAY] * 2
 
 
 def test_a_worker_of_release_0_4_skips_a_task_that_needs_a_reused_process(worker, settings):

@@ -742,3 +742,4 @@ def test_a_stored_task_that_was_recovered_keeps_its_result_and_shows_that_it_los
     result = stored_workers.resize.get_result(row.id)
     assert (result.status, result.return_value) == ("SUCCESSFUL", "resize portrait")
     assert "lost" in show(row.id).lower()
+    assert row in control.list_workflows(was_interrupted=True)

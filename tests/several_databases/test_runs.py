@@ -102,6 +102,18 @@ def test_a_task_result_is_found_in_any_database(settings, monkeypatch):
     assert (result.return_value, ids_in("second")) == (3, {result.id})
 
 
+@pytest.mark.parametrize("unique", [None, True])
+def test_many_tasks_are_enqueued_in_the_database_of_their_queue(settings, monkeypatch, unique):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "QUEUES": []}}
+    monkeypatch.setitem(globals(), "add", task(queue_name="bulk", unique=unique, at_most_once=True)(add))
+    with pytest.raises(TypeError):
+        add.enqueue_many([((0, 0), {}), ((1, object()), {})])
+    results = add.enqueue_many([((1, 2), {}), ((3, 4), {})])
+    drain()
+    assert [add.get_result(each.id).return_value for each in results] == [3, 7]
+    assert (ids_in("default"), ids_in("second")) == (set(), {each.id for each in results})
+
+
 def test_a_unique_task_is_deduplicated_even_while_use_database_selects_another_database(
     settings, monkeypatch
 ):

@@ -252,13 +252,15 @@ for schema in {SCHEMAS}:
         notes = set(Note.objects.all())  # Decoding a set loads its instances.
         started = [sync_body.enqueue(notes), async_body.enqueue(notes), isolates.enqueue()]
         started += [sync_task.enqueue(), async_task.enqueue()]
+        started += sync_task.enqueue_many([((), dict())])
+        started += async_to_sync(async_task.aenqueue_many)([((), dict())])
         runs += [(schema, retrieve(each.id)) for each in started]
 {execute}()
 report([(schema, run.result(timeout=0)) for schema, run in runs])
 """
     results = run(shop, source, **environment)
 
-    assert len(results) == 15
+    assert len(results) == 21
     for schema, seen in results:
         assert set(seen) == {schema}, seen
 

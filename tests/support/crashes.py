@@ -1,6 +1,8 @@
-"""Simulates crashes between the steps of a workflow, where `crash_at` cannot inject one."""
+"""Simulates crashes and outages between the steps of a workflow, where `crash_at` cannot inject one."""
 
 from __future__ import annotations
+
+from django.db import connection
 
 from django_durable.testing import drain
 from django_durable.testing.faults import Crash
@@ -10,6 +12,11 @@ from django_durable.workflows.runtime.context import enclosing_workflow
 def die(*_):
     """Crash the worker here, in the way that `crash_at` does."""
     raise Crash(enclosing_workflow().fence)
+
+
+def lose_connection(*_):
+    """Have the server end this thread's connection during a query."""
+    connection.cursor().execute("SELECT pg_terminate_backend(pg_backend_pid())")
 
 
 class DieOnce:

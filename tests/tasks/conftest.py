@@ -6,6 +6,7 @@ from uuid import uuid4
 import pytest
 
 from django_durable import retrieve
+from django_durable.registry import workflows
 
 
 @pytest.fixture
@@ -22,3 +23,26 @@ def enqueue_task(settings):
 
     yield enqueue_task
     scripts.functions.clear()
+
+
+@pytest.fixture
+def interrupted(settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.tasks import interrupted
+
+    workflows.add(interrupted.report.declaration)  # Each test forgets what it has imported.
+    yield interrupted
+    interrupted.functions.clear()
+
+
+@pytest.fixture
+def enqueue_as(interrupted):
+    """Return a function that enqueues the named task of `interrupted.py`, which calls the given function."""
+
+    def enqueue_as(task_name, function):
+        name = uuid4().hex
+        interrupted.functions[name] = function
+        task = getattr(interrupted, f"a{task_name}" if iscoroutinefunction(function) else task_name)
+        return retrieve(task.enqueue(name).id)
+
+    return enqueue_as

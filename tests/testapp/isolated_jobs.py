@@ -8,6 +8,7 @@ import signal
 import subprocess
 import time
 from contextlib import nullcontext, suppress
+from pathlib import Path
 
 from django.db import connection, transaction
 from django.dispatch import receiver
@@ -174,3 +175,14 @@ async def count_loops():
     await Ledger.objects.acount()
     await asyncio.to_thread(Ledger.objects.count)
     return [len(loops), workflow_id()]
+
+
+@task(at_most_once=True, isolated=True, max_attempts=3, interval=0.05)
+def start_once(file: str, ending: str) -> None:
+    with Path(file).open("a") as starts:
+        starts.write("x")
+    if ending == "dies":
+        os._exit(1)
+    if ending == "hangs":
+        time.sleep(60)
+    raise ConnectionError

@@ -104,6 +104,17 @@ def pass_gate_by_steps(gate: str) -> list[str]:
     return [trace("before"), pass_gate(gate), trace("behind")]
 
 
+@task(takes_context=True)
+def wait_at_gate(context: Any, gate: str) -> bool:
+    pass_gate.declaration.function(gate)
+    return context.was_interrupted
+
+
+@task(at_most_once=True, max_attempts=3)
+def wait_at_gate_once(gate: str) -> None:
+    pass_gate.declaration.function(gate)
+
+
 @task(max_attempts=2, takes_context=True)
 def edit_and_reindex(context, policy):
     from tests.testapp.workflows import echo

@@ -33,6 +33,8 @@ def count(context: TaskContext[..., Any], step: int) -> int:
 def results() -> None:
     assert_type(greet.enqueue("Ada").return_value, str)
     assert_type(greet.using(priority=5).enqueue("Ada").return_value, str)
+    assert_type(greet.using(id="ada", attributes={"team": "ops"}).enqueue("Ada").return_value, str)
+    assert_type(greet.enqueue_many([(("Ada",), {})])[0].return_value, str)
     assert_type(greet.call("Ada"), str)
     assert_type(fetch.enqueue("/").return_value, int)
     assert_type(bill.enqueue().return_value, int)
@@ -48,5 +50,6 @@ def wrong_calls() -> None:
     bill.enqueue("one")  # type: ignore[arg-type]
     count.enqueue()  # type: ignore[call-arg]
     greet.using(countdown=60)  # type: ignore[call-arg]
+    greet.using(at_most_once=True)  # type: ignore[call-arg]
     greet.using(priority="high")  # type: ignore[arg-type]
     task(max_atempts=3)  # type: ignore[call-overload]

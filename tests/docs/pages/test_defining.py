@@ -13,11 +13,13 @@ from django_durable import retrieve
 from django_durable.tasks.contract import InvalidTask
 from django_durable.testing import advance, assert_not_enqueued, drain, enqueued
 from tests.docs.blocks import blocks, commands_to_run
+from tests.support.crashes import DieOnce
 
 
 @pytest.fixture
 def page(load_page, settings):
-    page = load_page("tasks/defining.md", exports=Mock(**{"write.return_value": "orders.csv"}))
+    exports = Mock(**{"write.return_value": "orders.csv"})
+    page = load_page("tasks/defining.md", exports=exports, bank=Mock(), models=Mock())
     settings.DURABLE = {"QUEUES": {"mail": {"concurrency": 5}}}
     return page
 
@@ -36,6 +38,18 @@ def test_a_rollback_discards_the_task(page, rf):
         page.sign_up(rf.post("/", {"name": "ada", "email": "ada@example.org"}))
         transaction.set_rollback(True)
     assert_not_enqueued(page.send_welcome)
+
+
+def test_an_interrupted_payout_is_made_only_by_a_retry_and_never_after_it_is_done(page):
+    payout = page.Payout.objects.get()
+    crash = DieOnce()
+    page.bank.transfer.side_effect = lambda account, amount: crash()
+    run = crash.then_run(retrieve(page.pay_out.enqueue(7).id))
+    assert (run.status, payout.state, page.bank.transfer.call_count) == ("ERROR", "running", 1)
+    run.retry()
+    page.pay_out.enqueue(7)
+    drain(raise_errors=True)
+    assert (payout.state, page.bank.transfer.call_count) == ("done", 2)
 
 
 def test_the_urgent_task_starts_at_once_and_the_delayed_one_after_an_hour(page, user):

@@ -75,7 +75,7 @@ def test_a_late_login_code_is_not_sent(page):
 
 
 def test_workflows_and_tasks_are_enqueued_in_bulk(page):
-    page.run_snippet("enqueue_many", order_ids=[1, 2])
+    page.run_snippet("send_invoice.using(priority=-10).enqueue_many", order_ids=[1, 2])
     page.run_snippet("price_change", user_ids=[1, 2])
     assert drain() == 4
     assert [run.result() for run in page.runs] == ["1 in fr", "2 in fr"]

@@ -1,0 +1,292 @@
+"""A task with at_most_once=True fails after an interruption, instead of starting again."""
+
+from __future__ import annotations
+
+import asyncio
+from functools import partial
+
+import pytest
+from asgiref.sync import sync_to_async
+
+from django_durable import (
+    Status,
+    aretrieve,
+    control,
+    gather,
+    in_batches,
+    recv,
+    sleep,
+    step,
+    workflow,
+)
+from django_durable.exceptions import InvalidOption, Snooze, TaskInterrupted
+from django_durable.runs.ownership import Witnesses
+from django_durable.testing import advance, crash_at, drain
+from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.workflows.steps import batches
+from tests.support.commands import command
+from tests.support.crashes import die, lose_connection
+from tests.tasks.pauses import pause_own_task
+from tests.testapp.models import Ledger
+
+contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+pytestmark = pytest.mark.django_db
+commits = pytest.mark.django_db(transaction=True)
+
+BACKEND = "django_durable.tasks.DurableBackend"
+DAY = 86_400
+
+
+class Work:
+    """A task's function that counts its starts, and meets one of `disturbances` in each of the first ones."""
+
+    def __init__(self, *disturbances):
+        self.disturbances = list(disturbances)
+        self.starts = 0
+
+    def __call__(self, *_):
+        self.starts += 1
+        if self.disturbances:
+            self.disturbances.pop(0)()
+        return "done"
+
+    async def acall(self, *_):
+        return await sync_to_async(self)()
+
+
+def raises(error):
+    def disturb():
+        raise error
+
+    return disturb
+
+
+@pytest.fixture
+def worker(transactional_db):
+    worker = BackgroundWorker(slots=2, poll_interval=0.05, no_scheduler=True)
+    yield worker
+    worker.stop()
+
+
+@commits
+@pytest.mark.parametrize("is_async", [False, True])
+@pytest.mark.parametrize("disturb", [die, lose_connection])
+def test_an_interrupted_task_fails_despite_its_attempts_and_calls_its_handler(enqueue_as, disturb, is_async):
+    work = Work(disturb)
+    run = enqueue_as("once", work.acall if is_async else work)
+    advance(DAY)
+    with pytest.raises(TaskInterrupted, match="already done"):
+        run.result(timeout=0)
+    assert work.starts == 1
+    assert [each.result_now for each in run.follow_ups()] == [run.id]
+    assert [each.id for each in control.list_workflows(error="TaskInterrupted", was_interrupted=True)] == [
+        run.id
+    ]
+
+
+@commits
+def test_the_error_after_an_outage_shows_the_query_that_failed(enqueue_as, caplog):
+    run = enqueue_as("once", Work(lose_connection))
+    drain()
+    assert "pg_terminate_backend" in command("show", run.id)
+    assert "Retrying" not in caplog.text
+
+
+@pytest.mark.parametrize("restart", [control.retry, partial(control.rewind, to_step=1), control.fork])
+def test_a_command_starts_an_interrupted_task_once_more(enqueue_as, restart):
+    work = Work(die, die)
+    run = enqueue_as("once", work)
+    drain()
+    restart(run)
+    drain()
+    assert (work.starts, control.counts(name=run.record.name).keys()) == (2, {Status.FAILED})
+    restart(run)
+    drain()
+    assert (work.starts, control.counts(name=run.record.name)[Status.SUCCEEDED]) == (3, 1)
+
+
+def test_a_task_whose_worker_is_lost_before_its_first_line_is_still_executed(enqueue_as, monkeypatch):
+    from django_durable.tasks import execution
+
+    crash, mark = Work(die), execution.mark_as_begun
+    monkeypatch.setattr(execution, "mark_as_begun", lambda min_format: crash() and mark(min_format))
+    work = Work()
+    run = enqueue_as("once", work)
+    drain()
+    assert (run.result_now, crash.starts, work.starts) == ("done", 2, 1)
+
+
+@commits
+def test_a_task_that_meets_an_outage_before_its_first_line_is_still_executed(enqueue_as):
+    work = Work()
+    run = enqueue_as("once", work)
+    contract.task_started.connect(receiver := lambda **_: lose_connection())
+    try:
+        drain()
+    finally:
+        contract.task_started.disconnect(receiver)
+    assert (run.result_now, work.starts) == ("done", 1)
+
+
+def test_own_errors_and_snoozes_are_repeated_until_an_interruption(enqueue_as):
+    work = Work(raises(ValueError()), raises(Snooze(60)), raises(Snooze(60)), die)
+    run = enqueue_as("once", work)
+    advance(DAY)
+    with pytest.raises(TaskInterrupted):
+        run.result(timeout=0)
+    assert work.starts == 4
+
+
+@pytest.mark.parametrize(("task_name", "starts"), [("ordinary", 1), ("repeatable", 2)])
+def test_the_default_of_the_backend_applies_unless_the_task_overrides_it(
+    enqueue_as, settings, task_name, starts
+):
+    settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": {"at_most_once": True}}}
+    assert contract.task_backends["default"].check() == []
+    work = Work(die)
+    enqueue_as(task_name, work)
+    drain()
+    assert work.starts == starts
+
+
+def test_the_option_is_checked_and_cannot_be_changed_for_one_call(interrupted, settings):
+    with pytest.raises(TypeError, match="@task"):
+        interrupted.ordinary.using(at_most_once=True)
+    settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": {"at_most_once": "yes"}}}
+    assert ["at_most_once" in each.msg for each in contract.task_backends["default"].check()] == [True]
+
+
+def test_a_failure_frees_the_key_of_a_unique_task(interrupted):
+    interrupted.functions["pay"] = Work(die)
+    unique = interrupted.once.using(unique=True)
+    first = unique.enqueue("pay")
+    drain()
+    assert unique.enqueue("pay").id != first.id
+
+
+def test_a_retry_keeps_the_steps_from_before_the_crash(enqueue_as):
+    pay, ship = Work(), Work()
+    steps = [step(name=name)(lambda work=work: work()) for name, work in (("pay", pay), ("ship", ship))]
+    run = enqueue_as("once", lambda context: [each() for each in steps])
+    with crash_at("ship"):
+        drain()
+    assert (run.status, pay.starts, ship.starts) == (Status.FAILED, 1, 0)
+    run.retry()
+    drain()
+    assert (run.status, pay.starts, ship.starts) == (Status.SUCCEEDED, 1, 1)
+
+
+@commits
+@pytest.mark.parametrize(
+    ("atomic", "status", "starts"), [(False, Status.FAILED, 1), (True, Status.SUCCEEDED, 2)]
+)
+def test_only_an_atomic_step_is_repeated_after_an_outage(enqueue_as, atomic, status, starts):
+    work = Work(lose_connection)
+    pay = step(name="pay", atomic=atomic, max_attempts=3)(lambda: work())
+
+    def ignore_errors(context):
+        try:
+            pay()
+        except Exception:
+            return "ignored"
+
+    run = enqueue_as("once", ignore_errors)
+    advance(DAY)
+    assert (run.status, work.starts) == (status, starts)
+
+
+@pytest.mark.parametrize("wait", [partial(sleep, 3600), partial(recv, "approval")])
+def test_a_wait_fails_the_task_at_once(enqueue_as, wait):
+    run = enqueue_as("once", Work(wait))
+    drain()
+    with pytest.raises(InvalidOption, match="at_most_once=False"):
+        run.result(timeout=0)
+
+
+@pytest.mark.slow
+def test_a_pause_does_not_stop_the_task_between_its_steps(enqueue_as, worker):
+    ship = step(name="ship")(lambda: "shipped")
+
+    def pause_and_ship(context):
+        pause_own_task()
+        return ship()
+
+    run = enqueue_as("once", pause_and_ship)
+    worker.start()
+    assert run.result(timeout=30) == "shipped"
+
+
+def test_in_batches_keeps_its_slot_through_a_pause_of_the_queue(enqueue_as, monkeypatch):
+    monkeypatch.setattr(batches, "MAX_TIME_IN_SLOT", 0)
+    Ledger.objects.bulk_create(Ledger() for _ in range(3))
+    pause = step(name="pause")(lambda rows: control.pause("default"))
+    run = enqueue_as("once", lambda context: in_batches(Ledger.objects.all(), pause, size=1))
+    drain()
+    assert run.result_now == 3
+
+
+def test_a_restart_of_the_database_does_not_fail_a_task_that_has_not_noticed_it(
+    enqueue_as, worker, monkeypatch
+):
+    add_write = Witnesses.add_write
+
+    def add_write_of_old_server(self, fence, server, xid, checked):
+        add_write(self, fence, server - 1, xid + 10**6, checked)
+
+    monkeypatch.setattr(Witnesses, "add_write", add_write_of_old_server)
+    run = enqueue_as("once", Work())
+    worker.start()
+    assert run.result(timeout=30) == "done"
+
+
+class TestAsChild:
+    @pytest.fixture
+    def work(self, interrupted):
+        interrupted.functions["pay"] = Work(die)
+        return interrupted.functions["pay"]
+
+    @pytest.mark.parametrize("depth", [1, 2])
+    def test_only_a_manual_retry_of_an_ancestor_repeats_the_task(self, interrupted, work, depth):
+        @workflow(name="parent", max_attempts=3 if depth == 1 else 1)
+        def parent():
+            return gather(interrupted.once.enqueue("pay"))[0]
+
+        @workflow(name="grandparent", max_attempts=3)
+        def grandparent():
+            return parent()
+
+        run = (parent if depth == 1 else grandparent).enqueue()
+        advance(DAY)
+        assert (run.status, run.record.attempt, work.starts) == (Status.FAILED, 3, 1)
+        run.retry()
+        advance(DAY)
+        assert (run.result_now, work.starts) == ("done", 2)
+
+    def test_an_automatic_retry_does_not_repeat_a_task_that_its_parent_had_stopped_awaiting(
+        self, interrupted, work
+    ):
+        fail_once = Work(raises(ValueError()))
+        check = step(name="check")(lambda: fail_once())
+
+        async def pay():
+            result = await interrupted.once.aenqueue("pay")
+            return await (await aretrieve(result.id)).aresult()
+
+        @workflow(name="parent", max_attempts=3)
+        async def parent():
+            await asyncio.gather(pay(), check.acall())
+
+        run = parent.enqueue()
+        advance(DAY)
+        assert (run.status, work.starts) == (Status.FAILED, 1)
+
+    def test_an_automatic_retry_still_repeats_an_ordinary_task(self, interrupted):
+        work = interrupted.functions["pay"] = Work(raises(ValueError()))
+
+        @workflow(name="parent", max_attempts=2)
+        def parent():
+            return gather(interrupted.ordinary.using(max_attempts=1).enqueue("pay"))[0]
+
+        run = parent.enqueue()
+        advance(DAY)
+        assert (run.result_now, work.starts) == ("done", 2)
