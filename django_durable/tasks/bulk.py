@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Sequence
 from functools import cache, partial
 from typing import Any
@@ -24,9 +25,15 @@ from django_durable.runs.enqueue import (
 from django_durable.runs.ids import IDS_PER_QUERY, find_free_ids, uuid7s
 from django_durable.tasks import storage
 from django_durable.tasks.arguments import PlannedRun
-from django_durable.tasks.contract import AnyTask, BaseTaskBackend, TaskResult
+from django_durable.tasks.contract import (
+    AnyTask,
+    BaseTaskBackend,
+    TaskResult,
+    log_task_enqueued,
+    task_enqueued,
+)
 from django_durable.tasks.declaration import get_run_name
-from django_durable.tasks.results import create_result
+from django_durable.tasks.results import create_result, is_observed
 from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.calls.children import inherit_rows
 from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
@@ -101,8 +108,9 @@ class BulkEnqueue:
         )
 
     def _announce(self, enqueued: list[EnqueueResult]) -> list[TaskResult[..., Any]]:
+        sends = is_observed(task_enqueued, log_task_enqueued, logging.DEBUG)
         return [
-            storage.announce(self.backend, self.task, run.call, each)
+            storage.announce(self.backend, self.task, run.call, each, sends=sends)
             for run, each in zip(self.runs, enqueued, strict=True)
         ]
 

@@ -1,16 +1,19 @@
-"""Builds Django's TaskResult objects."""
+"""Builds Django's TaskResult objects, for the callers of a task and the receivers of its signals."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import logging
+from collections.abc import Callable, Sequence
 from traceback import format_exception
 from typing import Any
 from uuid import uuid4
 
+from django.dispatch import Signal
 from django.utils import timezone
 
+from django_durable import compat
 from django_durable.payloads.errors import RECORDED_TRACEBACK
-from django_durable.tasks.contract import AnyTask, TaskError, TaskResult, TaskResultStatus
+from django_durable.tasks.contract import AnyTask, TaskError, TaskResult, TaskResultStatus, task_logger
 
 TIMES = ("enqueued_at", "started_at", "finished_at", "last_attempted_at")
 
@@ -42,6 +45,11 @@ def update_result(result: TaskResult[..., Any], **fields: Any) -> None:
     """Set fields of a frozen TaskResult in place, as Django's own backends do."""
     for name, value in fields.items():
         object.__setattr__(result, name, value)
+
+
+def is_observed(signal: Signal, log_receiver: Callable[..., None], level: int = logging.INFO) -> bool:
+    """Return whether sending a task signal would have any effect, such as Django's log line at `level`."""
+    return task_logger.isEnabledFor(level) or not compat.is_only_receiver(signal, log_receiver)
 
 
 def describe_error(error: BaseException) -> TaskError:

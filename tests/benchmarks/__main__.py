@@ -78,7 +78,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument(
         "--rows",
         type=int,
-        help="backfill, children, claim, enqueue_many, fleet and schedules only: this size instead of the usual ones",
+        help="backfill, children, claim, enqueue_many, fleet and schedules only: use only this size",
     )
     parser.add_argument("--seconds", type=int, help="fleet and schedules only: run this long, not a minute")
     parser.add_argument("--runs", type=int, help="admin only: beside this many runs")
