@@ -18,6 +18,7 @@ from django_durable.exceptions import InvalidIdentifier
 from django_durable.exceptions.messages import suggestion
 
 HEARTBEATS_PER_LEASE = 3
+DEFAULT_SUSPEND_AFTER = 2.0
 # Escaping can turn one character into four, and PostgreSQL limits a statement to 1 GiB.
 LARGEST_PAYLOAD = 128 * 1024 * 1024
 LONGEST_SECONDS = 100 * 365 * 86_400.0  # a century, which PostgreSQL can add to any timestamp
@@ -89,7 +90,7 @@ class Settings:
     app_version: str | None = None
     queues: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
     lease: float = 30.0
-    suspend_after: float = 2.0
+    suspend_after: float = DEFAULT_SUSPEND_AFTER
     poll_interval: float = 1.0
     notify: bool = True
     cursors: str = "auto"

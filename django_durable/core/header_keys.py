@@ -49,7 +49,7 @@ INTERRUPTIONS_HEADER = "interruptions"
 # doesn't count toward early quarantine
 EXEMPT_CRASHES_HEADER = "excused"
 # Written by a task with at_most_once=True, just before its code starts: which attempt it is. It is removed
-# when an operator restarts the run.
+# when an operator restarts the run, and when a Django task ends its attempt with a retry or a snooze.
 BEGUN_HEADER = "begun"
 # Written when the code inside an asyncio.wait_for() starts a task, if wait_for() has no task of its own
 TASKLESS_HEADER = "taskless_wait_for"

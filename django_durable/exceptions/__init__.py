@@ -385,7 +385,7 @@ class TaskInterrupted(DurableError):
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"task {shown(workflow_id)} was cut off by a crash, an outage or a shutdown, and isn't repeated "
+            f"a crash, an outage or a shutdown has cut off task {shown(workflow_id)}. It isn't repeated, "
             "because it has the option at_most_once. Check what it has already done before you retry it."
         )
         self.workflow_id = workflow_id

@@ -509,6 +509,8 @@ class History:
             if at and str(entry.get("event")) in REQUEUES:
                 ready.append(at)
                 yield Period(stopped_at or at, at, State.WAITING)
+            if at and entry.get("event") == "interrupt" and any(claim > at for claim in self._claims):
+                ready.append(at)  # Without a later claim, the run went on in the same worker.
             if at and entry.get("event") == "recover":
                 yield Period(parse_time(entry.get("started_at")) or at, at, State.WORKING)
                 yield self._find_silence(parse_time(entry.get("heartbeat_at")), at)

@@ -367,7 +367,7 @@ def reset_failed_steps(
 ) -> None:
     """Delete the failed steps of runs that the caller has locked, so that those steps are executed again.
 
-    The retry `is_automatic` unless a command has asked for it.
+    Pass `is_automatic=True` for a retry that no command has asked for.
     """
     while origins:
         # An origin of None selects the steps that failed after the run's last successful step.

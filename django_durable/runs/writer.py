@@ -98,7 +98,7 @@ class Writer:
 
     def note_interruptions(self, runs: Iterable[Run]) -> None:
         """Note in the activity of these runs that they were cut off. Like `release()`, it may not wait."""
-        self.submit(*[Receipt(build_interruption(run.fence)) for run in runs])
+        self.submit(*[Receipt(build_interruption(run)) for run in runs])
 
     def exit_if_forked(self) -> None:
         """Exit if this is a forked copy of a worker, which has no writer thread. Do nothing by default."""

@@ -5,12 +5,13 @@ This module imports no models, so that workflows can be declared before Django h
 
 from __future__ import annotations
 
+import json
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
 from typing import Any, NamedTuple
 
-from django_durable.core.run import Completed, Deferred, Fence, Outcome, Released
+from django_durable.core.run import Completed, Deferred, Fence, Outcome, Released, Run
 from django_durable.database.locks import wait_for_write
 from django_durable.exceptions import ControlFlow
 from django_durable.runs.checkpoints import Checkpoint
@@ -82,9 +83,10 @@ class Change(NamedTuple):
         return sum(len(value) for value in self.params.values() if isinstance(value, str))
 
 
-def build_interruption(fence: Fence) -> Change:
+def build_interruption(run: Run) -> Change:
     """Build the write that notes in a run's activity that its execution has been cut off."""
-    return Change(fence, "update_activity_once", {"entry": '{"event": "interrupt"}'})
+    entry = {"event": "interrupt", "started_at": run.started_at.isoformat()}
+    return Change(run.fence, "update_activity_once", {"entry": json.dumps(entry)})
 
 
 class Ending(NamedTuple):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import FrozenInstanceError, dataclass, field, fields, replace
 from datetime import datetime, timedelta
 from functools import partial
@@ -25,6 +26,7 @@ from typing import (
 )
 
 from asgiref.sync import sync_to_async
+from django.db import transaction
 
 from django_durable.core.bulk_calls import Calls, map_calls, parse_calls
 from django_durable.core.options import CreatedVia, OnConflict, OnDuplicate, Options, list_options
@@ -180,8 +182,9 @@ class BulkTask(GenericTask[P, R]):
         """Enqueue the task for each `(args, kwargs)` pair in `calls`, and return the results in that order.
 
         Either all the calls are stored, or none. If one is invalid, the error gives its position. This is
-        much faster than a loop, unless the task is `unique` or the backend has an `id_function`. Other
-        backends than `DurableBackend` get the calls one by one, after they have all been checked.
+        much faster than a loop, unless the task is `unique` or the backend has an `id_function`. A backend
+        other than `DurableBackend` gets the calls one by one, after they have all been checked, in a
+        transaction on the default database.
 
         Example::
 
@@ -192,7 +195,10 @@ class BulkTask(GenericTask[P, R]):
         if hasattr(backend, "enqueue_calls"):
             return list(backend.enqueue_calls(self, pairs))
         map_calls(partial(_check_for_other_backend, self, backend), pairs)
-        return [backend.enqueue(self, list(args), kwargs) for args, kwargs in pairs]
+        # The backend may store its tasks in the database. Those for tests must work without one.
+        is_for_tests = isinstance(backend, contract.ImmediateBackend | contract.DummyBackend)
+        with nullcontext() if is_for_tests else transaction.atomic():
+            return map_calls(lambda pair: backend.enqueue(self, list(pair[0]), pair[1]), pairs)
 
     async def aenqueue_many(self, calls: Calls) -> list[TaskResult[P, R]]:
         backend = self.get_backend()

@@ -6,9 +6,12 @@ import signal
 from typing import Any
 
 import pytest
+from django.db.models.functions import Now
 
 from django_durable import control, retrieve
 from django_durable.exceptions import StepProcessDied, StepTimeout, TaskInterrupted
+from django_durable.inspection.history import History
+from django_durable.models import WorkflowStatus
 from tests.support.waiting import until
 from tests.support.workers import hits, open_gate
 from tests.testapp.models import Probe
@@ -60,6 +63,9 @@ def test_an_interrupted_task_starts_again_visibly_unless_it_has_at_most_once(sta
     assert {run.id for run in control.list_workflows(was_interrupted=True)} == {
         run.id for run in ordinary + once
     }
+    for run in once:  # The page shows when the task's code began, not when a worker refused to repeat it.
+        row = WorkflowStatus.objects.annotate(clock=Now()).get(pk=run.id)
+        assert History(row, "default").first_start < Probe.objects.get(run_id=run.id, ev="enter").at
     assert successor.lines.count("starts again") == 2
 
 
@@ -77,3 +83,17 @@ def test_an_isolated_task_with_at_most_once_is_retried_only_after_its_own_errors
         with pytest.raises(error):
             retrieve(result.id).result(timeout=60)
     assert [len((tmp_path / each).read_text()) for each in errors] == [1, 1, 3]
+
+
+def test_a_stop_signal_that_misses_the_worker_interrupts_an_isolated_task_or_step(start, settings, tmp_path):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.testapp.isolated_jobs import signalled, signalled_in_step, signalled_once
+
+    tasks = [signalled, signalled_once, signalled_in_step]
+    ordinary, *once = (retrieve(each.enqueue(str(tmp_path / each.name)).id) for each in tasks)
+    start()
+    assert ordinary.result(timeout=60) is True
+    for run in once:
+        with pytest.raises(TaskInterrupted):
+            run.result(timeout=60)
+    assert [len((tmp_path / each.name).read_text()) for each in tasks] == [2, 1, 1]

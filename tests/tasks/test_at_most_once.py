@@ -20,9 +20,12 @@ from django_durable import (
     workflow,
 )
 from django_durable.exceptions import InvalidOption, Snooze, TaskInterrupted
+from django_durable.models import Queue
 from django_durable.runs.ownership import Witnesses
 from django_durable.testing import advance, crash_at, drain
+from django_durable.testing.draining import EndlessDrain
 from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.worker.maintenance.timers import enqueue_delayed
 from django_durable.workflows.steps import batches
 from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
@@ -147,6 +150,33 @@ def test_the_default_of_the_backend_applies_unless_the_task_overrides_it(
     enqueue_as(task_name, work)
     drain()
     assert work.starts == starts
+
+
+@pytest.mark.parametrize(("disturbances", "status"), [([], Status.SUCCEEDED), ([die], Status.FAILED)])
+def test_moving_a_retried_task_to_another_queue_neither_fails_nor_repeats_it(
+    enqueue_as, disturbances, status
+):
+    Queue.objects.set("fast")
+    work = Work(raises(ValueError()), *disturbances)
+    run = enqueue_as("once", work)
+    drain()
+    control.set_delay(run, delay=0)
+    enqueue_delayed("default")
+    if disturbances:
+        with pytest.raises(EndlessDrain):
+            drain(most=0)  # The second attempt crashes, and its run is queued again.
+    assert run.status == Status.QUEUED
+    run.resume(queue="fast")
+    drain()
+    assert (run.status, work.starts) == (status, 2)
+
+
+def test_short_waits_work_even_while_a_test_skips_time(enqueue_as):
+    work = Work(raises(ValueError()))
+    pay = step(name="pay", max_attempts=2, interval=0.01)(lambda: work())
+    run = enqueue_as("once", lambda context: [sleep(0.01), recv("reply", timeout=0.01), pay()])
+    advance(DAY, raise_errors=True)
+    assert run.result_now == [None, None, "done"]
 
 
 def test_the_option_is_checked_and_cannot_be_changed_for_one_call(interrupted, settings):

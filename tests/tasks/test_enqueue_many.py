@@ -8,7 +8,7 @@ from decimal import Decimal
 import pytest
 from asgiref.sync import async_to_sync
 from django.contrib.auth.models import Group
-from django.db import transaction
+from django.db import IntegrityError, transaction
 from django.utils import timezone, translation
 
 from django_durable import agather, asleep, control, gather, retrieve, sleep, step, workflow
@@ -250,3 +250,15 @@ def test_another_backend_gets_all_calls_or_none(jobs, monkeypatch, backend, inva
     assert task.get_backend().results == []
     assert task.enqueue_many(calls(1, 2)) == task.get_backend().results
     assert [each.args for each in task.get_backend().results] == [[1], [2]]
+
+
+class TableBackend(contract.BaseTaskBackend):
+    def enqueue(self, task, args, kwargs):
+        return Group.objects.create(name=args[0])
+
+
+def test_another_backend_that_uses_the_database_keeps_no_call_if_one_fails(jobs, settings):
+    settings.TASKS |= {"table": {"BACKEND": f"{__name__}.TableBackend"}}
+    with pytest.raises(IntegrityError, match=r"call 2\b"):
+        jobs.add.using(backend="table").enqueue_many(calls(0, 1, 1))
+    assert not Group.objects.exists()

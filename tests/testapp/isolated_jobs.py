@@ -186,3 +186,34 @@ def start_once(file: str, ending: str) -> None:
     if ending == "hangs":
         time.sleep(60)
     raise ConnectionError
+
+
+def get_stop_signal_once(file: str) -> None:
+    """Note a start. At the first, fail after a stop signal that reaches the process's supervisor too."""
+    with Path(file).open("a") as starts:
+        starts.write("x")
+    if Path(file).read_text() == "x":
+        os.kill(os.getppid(), signal.SIGTERM)
+        os.kill(os.getpid(), signal.SIGTERM)
+        raise subprocess.SubprocessError
+
+
+@task(isolated=True, takes_context=True)
+def signalled(context, file: str) -> bool:
+    get_stop_signal_once(file)
+    return context.was_interrupted
+
+
+@task(isolated=True, at_most_once=True)
+def signalled_once(file: str) -> None:
+    get_stop_signal_once(file)
+
+
+@step(isolated=True)
+def signalled_step(file: str) -> None:
+    get_stop_signal_once(file)
+
+
+@task(at_most_once=True)
+def signalled_in_step(file: str) -> None:
+    signalled_step(file)

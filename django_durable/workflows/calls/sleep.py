@@ -10,7 +10,6 @@ from datetime import UTC, datetime, timedelta
 from itertools import count
 from typing import Any
 
-from django_durable.conf import settings
 from django_durable.core.record_names import SLEEP
 from django_durable.core.retry import Backoff
 from django_durable.core.run import Awaited, Wait
@@ -127,7 +126,7 @@ def _only_replays(context: WorkflowContext, number: int) -> bool:
 def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
     until = start_timer(context, number, SLEEP, seconds)
     # A longer sleep needn't wait for the commit, because its timer is written with the suspension.
-    if seconds <= settings().suspend_after:
+    if seconds <= context.suspend_after:
         context.journal.await_writes()
     yield from sleep_until(context, until)
     if context.numbering.is_concurrent and not context.deliveries.has(number) and not context.is_dry_run:

@@ -19,7 +19,6 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 
-from django_durable.conf import settings
 from django_durable.core.states import Status
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.tasks import LINGER
@@ -41,7 +40,7 @@ def get_longest_pause(context: WorkflowContext) -> float:
     """Return the longest wait, in seconds, for which the run isn't suspended."""
     # A loop of short waits may never reach a step, so it has to stop here. The tasks of a sync body can't.
     must_stop = context.get_gate_wait() and not context.sync_body_tasks.count_calling()
-    return 0.0 if must_stop else settings().suspend_after
+    return 0.0 if must_stop else context.suspend_after
 
 
 def get_reply_time(context: WorkflowContext) -> float:

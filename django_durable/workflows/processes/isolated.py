@@ -35,7 +35,7 @@ from django_durable.database.shortages import get_oldest_request, requesting_con
 from django_durable.instrumentation import capture_trace
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import ReferencePickler
-from django_durable.registry import REUSE, Limits, StepDeclaration
+from django_durable.registry import REUSE, Call, Limits, StepDeclaration
 from django_durable.workflows.faults import Fault, blame_process, report_outage
 from django_durable.workflows.instances.attempt import call_with_instances
 from django_durable.workflows.processes import fork_server
@@ -122,7 +122,7 @@ def call_in_process(
         if context is not None:
             context.stop.check()
 
-    ending = _repeat_if_interrupted(target, pickled, check, may_clean_up)
+    ending = _repeat_if_interrupted(target, (args, kwargs), pickled, check, may_clean_up)
     return _unpack(target, ending)
 
 
@@ -146,7 +146,7 @@ async def acall_in_process(
 
     def call() -> ProcessEnding:
         try:
-            return _repeat_if_interrupted(target, pickled, check)
+            return _repeat_if_interrupted(target, (args, kwargs), pickled, check)
         finally:
             close_all()  # Unpickling the result may have used the database.
 
@@ -219,7 +219,11 @@ class ProcessEnding(NamedTuple):
 
 
 def _repeat_if_interrupted(
-    target: Target, pickled: bytes, check: Callable[[], None], may_clean_up: Callable[[], bool] | None = None
+    target: Target,
+    call: Call,
+    pickled: bytes,
+    check: Callable[[], None],
+    may_clean_up: Callable[[], bool] | None = None,
 ) -> ProcessEnding:
     """Make the call in a task process, and try again if the process fails to start or gets a stop signal.
 
@@ -243,6 +247,10 @@ def _repeat_if_interrupted(
             raise stopping  # Leave the run to another worker.
         if context is not None and ending.has_started:
             context.note_interruption()
+            if target.kind == "task":  # It has to see that it was interrupted. Its process checks its mark.
+                pickled = _pickle_call(target, *call)
+            elif context.is_at_most_once:
+                raise context.stop.set(exceptions.TaskInterrupted(context.run.id))
 
 
 def _sleep(seconds: float, check: Callable[[], None]) -> None:

@@ -56,5 +56,5 @@ def refuse_repeat(cause: BaseException | None = None) -> None:
 
 def _identify_attempt() -> str:
     run = get_run_context().run
-    attempt = step_number() or f"attempt {run.attempt + 1}"  # The attempts of a Celery task are steps.
-    return f"{run.id}/{run.restarts}/{attempt}"  # A fork has the same headers, but another id.
+    # Each attempt of a Celery task is a step. A Django task's mark is removed when another attempt is due.
+    return f"{run.id}/{run.restarts}/{step_number() or 0}"  # A fork has the same headers, but another id.

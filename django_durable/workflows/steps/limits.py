@@ -17,7 +17,6 @@ from weakref import WeakValueDictionary
 from django.db import connections, transaction
 
 from django_durable.claims.rates import Answer, StartRequest, take_start, wake_if_changed
-from django_durable.conf import settings
 from django_durable.core.formats import STEP_LIMIT_FORMAT
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.run import Wait
@@ -48,7 +47,7 @@ def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
     using = context.using
     has_format = FORMAT_HEADER in context.run.headers
     # Limit the total time spent sleeping, because a run that is ahead in line may need this worker slot.
-    suspends_at = time.monotonic() + settings().suspend_after
+    suspends_at = time.monotonic() + context.suspend_after
     while True:
         yield from pass_gate(context)
         due: float | None = known.get_due(request.call)

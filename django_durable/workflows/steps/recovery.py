@@ -22,7 +22,7 @@ def wait_to_repeat(
     """Wait out an outage or a transaction conflict. Return whether to retry without using an attempt.
 
     Raise if the run has been cancelled, has passed its deadline, or must be left to another worker. Also
-    raise if it is a task with `at_most_once=True`, unless the work `is_atomic` and has left no effect.
+    raise if it is a task with `at_most_once=True`, unless `is_atomic` says that the work has left no effect.
     """
     if verdict.fault is Fault.INFRASTRUCTURE:
         if context.host.stopping.is_set():

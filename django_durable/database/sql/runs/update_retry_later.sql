@@ -9,6 +9,7 @@ SET status = 'DELAYED', delay_until = clock_timestamp() + %(delay)s::interval, u
     claims = greatest(w.claims - %(forgiven)s, 0), claim_seq = NULL, started_at = NULL, error = %(error)s,
     failed_attempts = CASE WHEN %(failures)s > 0 THEN {{failed_attempts}} ELSE w.failed_attempts END,
     expires_at = CASE WHEN w.id = ANY(%(unstarted)s::text[]) THEN w.expires_at END,
+    headers = CASE WHEN %(may_begin_again)s THEN w.headers - 'begun' ELSE w.headers END,
     {{unclaimed_columns}}, {{restored_if_unstarted}}
 WHERE w.id = %(id)s AND w.claim_token = %(token)s AND w.id <> ALL({{skipped}})
 RETURNING w.id
