@@ -21,7 +21,9 @@ def main() -> int:
     programs = parser.add_subparsers(dest="program", required=True)
     soak = programs.add_parser("soak", help="disrupt workers and server at random, then check the guarantees")
     soak.add_argument("--minutes", type=positive, default=30.0, help="how long runs arrive (default: 30)")
-    soak.add_argument("--seed", type=int, default=1, help="chooses runs and disruptions (default: 1)")
+    tasks = programs.add_parser("tasks", help="cut off plain tasks, with and without at_most_once")
+    for each in (soak, tasks):
+        each.add_argument("--seed", type=int, default=1, help="chooses runs and disruptions (default: 1)")
     away = programs.add_parser("outages", help="take the database away from busy workers")
     away.add_argument("seconds", type=positive, nargs="*", help="the length of each outage")
     programs.add_parser("deploys", help="change a workflow under load, ten times")
@@ -33,7 +35,9 @@ def main() -> int:
     sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "example_project"))
     from tests.stress.soak import program
 
-    return program.main(options.minutes, options.seed)
+    if options.program == "tasks":
+        return program.main(program.dense_tasks, program.DENSE_MINUTES, options.seed)
+    return program.main(program.soak, options.minutes, options.seed)
 
 
 if __name__ == "__main__":

@@ -14,13 +14,14 @@ from tests.stress.soak.fleet import Fleet, Worker
 from tests.stress.soak.plan import LEASE
 from tests.stress.soak.server import SoakServer
 
-PAUSES = (0.5, 12.0)  # seconds between two disruptions: the next often comes before the last is mended
 FLEET_SIZES = (2, 3, 4)
 LONGEST_START = 30.0  # seconds
 
 
 class Chaos:
     """`watch` is called several times a second."""
+
+    pauses = (0.5, 12.0)  # seconds between two disruptions: the next often comes before the last is mended
 
     def __init__(self, server: SoakServer, fleet: Fleet, seed: int, watch: Callable[[], None]) -> None:
         self.server = server
@@ -29,9 +30,8 @@ class Chaos:
         self.chance = Random(f"chaos {seed}")
         self.done: Counter[str] = Counter()
 
-    def run(self, seconds: float) -> None:
-        """Go through shuffled rounds of all disruptions, so that a short run has each of them too."""
-        disruptions = [
+    def list_disruptions(self) -> list[tuple[str, Callable[[], None]]]:
+        return [
             ("workers killed", self.kill),
             ("workers frozen past their lease", self.freeze),
             ("workers replaced", self.replace),
@@ -40,10 +40,13 @@ class Chaos:
             ("outages", self.outage),
             ("crashes of the server", self.crash),
         ]
-        end = time.monotonic() + seconds
+
+    def run(self, seconds: float) -> None:
+        """Go through shuffled rounds of all disruptions, so that a short run has each of them too."""
+        disruptions, end = self.list_disruptions(), time.monotonic() + seconds
         while True:
             for name, disrupt in self.chance.sample(disruptions, len(disruptions)):
-                self.wait(min(self.chance.uniform(*PAUSES), end - time.monotonic()))
+                self.wait(min(self.chance.uniform(*self.pauses), end - time.monotonic()))
                 self._wait_for_a_worker(min(end, time.monotonic() + LONGEST_START))
                 if time.monotonic() >= end:
                     return
@@ -87,6 +90,10 @@ class Chaos:
         self.wait(self.chance.uniform(0, 2))
         self.server.bring_up()
 
+    def restart(self) -> None:
+        self.server.shut_down()
+        self.server.bring_up()
+
     def _wait_for_a_worker(self, until: float) -> None:
         """On a busy machine, workers could otherwise be ended faster than they start."""
         from django_durable.models import Executor
@@ -104,3 +111,16 @@ class Chaos:
             WorkflowStatus.objects.filter(status="PENDING").values_list("executor__pid", flat=True)
         )
         return max(self.fleet.awake, key=lambda worker: runs[worker.pid])
+
+
+class DenseChaos(Chaos):
+    """Only what cuts tasks off, and much more often."""
+
+    pauses = (0.3, 1.5)
+
+    def list_disruptions(self) -> list[tuple[str, Callable[[], None]]]:
+        return [
+            *[("workers killed", self.kill), ("workers replaced", self.replace)] * 2,
+            ("restarts of the server", self.restart),
+            ("crashes of the server", self.crash),
+        ]

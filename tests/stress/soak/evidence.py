@@ -13,6 +13,7 @@ from django.db import InterfaceError, OperationalError, connection
 
 from django_durable import control
 from django_durable.models import Executor, Message, StepOutput, WorkflowStatus
+from tests.stress.soak import task_bodies
 from tests.stress.soak.managed import PREFIX
 from tests.stress.soak.plan import Run
 from tests.testapp.models import Ledger
@@ -37,7 +38,18 @@ END $$;
 CREATE TRIGGER soak_log AFTER UPDATE ON durable_workflow_status FOR EACH ROW
 WHEN ((OLD.status, OLD.claim_token, OLD.completed_at, OLD.output, OLD.error)
     IS DISTINCT FROM (NEW.status, NEW.claim_token, NEW.completed_at, NEW.output, NEW.error))
-EXECUTE FUNCTION soak_log()
+EXECUTE FUNCTION soak_log();
+
+CREATE TABLE soak_mark (run text, at timestamptz, pid int);
+CREATE FUNCTION soak_log_mark() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    INSERT INTO soak_mark
+    VALUES (NEW.id, clock_timestamp(), (SELECT pid FROM durable_executor WHERE id = NEW.executor_id));
+    RETURN NULL;
+END $$;
+CREATE TRIGGER soak_log_mark AFTER UPDATE ON durable_workflow_status FOR EACH ROW
+WHEN (OLD.headers -> 'begun' IS DISTINCT FROM NEW.headers -> 'begun')
+EXECUTE FUNCTION soak_log_mark()
 """
 READ_CHANGES = """
 SELECT run, extract(epoch FROM at)::float8, old, new, queue, partition, key, executor, pid,
@@ -128,19 +140,24 @@ def log_changes() -> None:
         cursor.execute(LOG_CHANGES)
 
 
+def read_changes() -> list[Change]:
+    with connection.cursor() as cursor:
+        cursor.execute(READ_CHANGES)
+        return [Change(*row) for row in cursor.fetchall()]
+
+
 def collect(planned: dict[str, Run], calls: Path, watch: LeaseWatch) -> Evidence:
     found = Evidence(planned, unleased=watch.seconds)
     # Read in bulk: handles take a query for each value, which is minutes on a busy machine.
     runs = WorkflowStatus.objects.exclude(name__startswith=PREFIX)  # the operator checks those
+    runs = runs.exclude(name__startswith=task_bodies.__name__)  # and `task_checks.py` these
     for id, status, output in runs.values_list("id", "status", "output"):
         found.outcomes[id] = status, _error(id) if status == "ERROR" else json.loads(output or "null")
     steps = StepOutput.objects.filter(name__in=STEP_NAMES, step__gt=0, output__isnull=False)
     for output, at in steps.order_by("completed_at").values_list("output", "completed_at"):
         value = json.loads(output)
         found.records.setdefault(label_of(value), Record(value, at.timestamp()))
-    with connection.cursor() as cursor:
-        cursor.execute(READ_CHANGES)
-        found.changes = [Change(*row) for row in cursor.fetchall()]
+    found.changes = read_changes()
     for value, pid, since, before, at in map(str.split, calls.read_text().splitlines()):
         found.calls.append(Call(value, int(pid), float(since), before, float(at)))
     rows = Ledger.objects.exclude(run_id__startswith=PREFIX).values_list("step", "amount")

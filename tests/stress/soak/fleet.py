@@ -11,7 +11,7 @@ from pathlib import Path
 
 from tests.benchmarks.crew import ROOT
 
-OPTIONS = ("--slots=6", "--async-slots=30", "--shutdown-timeout=1", "--format=json")
+OPTIONS = ("--slots=6", "--async-slots=30", "--format=json")
 LONGEST_STOP = 60.0  # seconds from TERM to the exit
 # On Linux a worker is killed when the soak run dies, even a frozen one: prctl(PR_SET_PDEATHSIG, SIGKILL).
 LAUNCHER = """
@@ -28,13 +28,15 @@ Worker = subprocess.Popen[bytes]
 class Fleet:
     """Keeps `size` workers awake. `faults` names those that ended unasked, badly or not at all."""
 
-    def __init__(self, folder: Path, size: int) -> None:
+    def __init__(self, folder: Path, size: int, shutdown_timeout: float = 1) -> None:
         self.folder = folder
         self.size = size
+        self.options = (*OPTIONS, f"--shutdown-timeout={shutdown_timeout}")
         self.started = 0
         self.awake: list[Worker] = []
         self.frozen: dict[Worker, float] = {}  # until when
         self.stopping: dict[Worker, float] = {}  # by when
+        self.kills: dict[int, float] = {}  # the Unix time, by process id
         self.faults: list[str] = []
 
     def tend(self) -> None:
@@ -57,6 +59,7 @@ class Fleet:
 
     def kill(self, worker: Worker) -> None:
         worker.kill()
+        self.kills[worker.pid] = time.time()
         worker.wait()
         self.awake.remove(worker)
 
@@ -93,7 +96,7 @@ class Fleet:
         log = self.folder / "worker.log"
         with log.open("w") as output:
             worker = subprocess.Popen(
-                [sys.executable, "-c", LAUNCHER, str(os.getpid()), *OPTIONS, *polls],
+                [sys.executable, "-c", LAUNCHER, str(os.getpid()), *self.options, *polls],
                 env={**os.environ, **cache, "PYTHONPATH": path, "TMPDIR": str(self.folder)},
                 cwd=ROOT,
                 stdin=subprocess.DEVNULL,

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 LEASE = 5.0  # seconds
 RUNS_PER_MINUTE = 667  # with their children
 BURST = 14  # most runs that arrive together, so that limits fill up
+TASKS_PER_MINUTE = 120  # with `at_most_once`, and as many without
 
 QUEUES: dict[str, dict[str, Any]] = {
     "default": {},
@@ -36,6 +37,10 @@ CALL_WEIGHTS = {
 }
 CHILD_CALLS = ("step", "atomic", "send")
 CHILDREN = {"child": 1, "children": 2}  # how many each of these calls starts
+
+TASK_WEIGHTS = {"blocking": 9, "awaiting": 9, "isolated": 2}
+WORK_WEIGHTS = {"sleep": 4, "query": 2, "steps": 3, "fail at first": 1}
+TASK_SECONDS = (0.0, 0.03, 0.3, 1.0)
 
 
 class Run(NamedTuple):
@@ -68,6 +73,16 @@ class Burst(NamedTuple):
     messages_at: float
 
 
+class Batch(NamedTuple):
+    """Calls of one task that one transaction enqueues, `at` so many seconds after the start."""
+
+    at: float
+    kind: str
+    is_at_most_once: bool
+    is_bulk: bool  # whether it uses enqueue_many()
+    calls: tuple[tuple[str, float], ...]  # the kind of work, and its seconds
+
+
 def child_ids(label: str, call: str) -> list[str]:
     return [f"{label.replace('/', '.')}.{number}" for number in range(CHILDREN[call])]
 
@@ -83,6 +98,19 @@ def bursts(seconds: float, seed: int) -> Iterator[Burst]:
         yield Burst(at, tuple(runs), queue, key, commits, at + chance.uniform(0, 4))
         if commits:
             at += sum(len(run.family()) for run in runs) * 60 / RUNS_PER_MINUTE
+
+
+def batches(seconds: float, seed: int, at_most_once: int, ordinary: int) -> list[Batch]:
+    """Spread so many tasks with and without `at_most_once` over the time."""
+    chance, planned = Random(f"tasks {seed}"), []
+    for is_at_most_once, left in ((True, at_most_once), (False, ordinary)):
+        while left:
+            size = min(left, chance.randint(1, BURST))
+            calls = tuple((_choose(WORK_WEIGHTS, chance), chance.choice(TASK_SECONDS)) for _ in range(size))
+            at, kind = chance.uniform(0, seconds), _choose(TASK_WEIGHTS, chance)
+            planned.append(Batch(at, kind, is_at_most_once, chance.random() < 0.5, calls))
+            left -= size
+    return sorted(planned)
 
 
 def _run(id: str, chance: Random) -> Run:

@@ -1,5 +1,7 @@
 """Disrupt workers and their server, then check the guarantees: python -m tests.stress soak
 
+`python -m tests.stress tasks` is a short and dense variant, with plain tasks alone.
+
 The seed fixes the runs and the order and length of the disruptions, but not what each of them hits.
 After a fault the logs and a dump of the database are kept.
 """
@@ -14,6 +16,7 @@ import sys
 import tempfile
 import threading
 import time
+from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -24,7 +27,7 @@ from django.db import connection
 
 from tests.stress.server_and_record import left
 from tests.stress.soak import plan
-from tests.stress.soak.chaos import Chaos
+from tests.stress.soak.chaos import Chaos, DenseChaos
 from tests.stress.soak.fleet import Fleet
 from tests.stress.soak.server import SoakServer
 
@@ -35,9 +38,12 @@ STALLED = 60.0  # seconds without an outcome after which the remaining runs coun
 LONGEST_DRAIN = 600.0
 OVERTIME = 1200  # seconds after the last disruption at which the program gives up, wherever it is
 SHOWN = 5  # faults of one check
+DENSE_MINUTES = 0.5
+DENSE_TASKS = {"at_most_once": 500, "ordinary": 300}
+DENSE_SHUTDOWN_TIMEOUT = 0.05  # seconds
 
 
-def main(minutes: float, seed: int) -> int:
+def main(program: Callable[[SoakServer, Path, float, int], list[Verdict]], minutes: float, seed: int) -> int:
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGALRM):
         signal.signal(number, give_up)
     signal.alarm(math.ceil(minutes * 60) + OVERTIME)
@@ -46,7 +52,7 @@ def main(minutes: float, seed: int) -> int:
     server = SoakServer()
     try:
         set_up(server, folder)
-        verdicts = soak(server, folder, minutes, seed)
+        verdicts = program(server, folder, minutes, seed)
         report(verdicts)
         if any(verdict.faults for verdict in verdicts):
             server.save(folder)
@@ -77,31 +83,56 @@ def set_up(server: SoakServer, folder: Path) -> None:
 
 
 def soak(server: SoakServer, folder: Path, minutes: float, seed: int) -> list[Verdict]:
-    from tests.stress.soak.checks import CHECKS, Verdict
+    from tests.stress.soak.checks import CHECKS
     from tests.stress.soak.commands import Operator
     from tests.stress.soak.evidence import LeaseWatch, collect
     from tests.stress.soak.limit_checks import limits
     from tests.stress.soak.load import Load
+    from tests.stress.soak.task_checks import TASK_CHECKS, collect_tasks
+    from tests.stress.soak.task_load import TaskLoad
 
     load, watch = Load(list(plan.bursts(minutes * 60, seed))), LeaseWatch()
     operator = Operator(minutes * 60, seed)
+    count = math.ceil(minutes * plan.TASKS_PER_MINUTE)
+    task_load = TaskLoad(plan.batches(minutes * 60, seed, count, count))
     with closing(Fleet(folder, size=3)) as fleet:
         # A frozen worker can hold locks that keep recovery waiting, so that time does not count.
         chaos = Chaos(server, fleet, seed, lambda: None if fleet.frozen else watch.look())
-        load.start()
-        operator.start()
-        chaos.run(minutes * 60)
-        seconds = drain(chaos, load, operator)
-        fleet.size = 0
-        while fleet.awake or fleet.frozen or fleet.stopping:
-            chaos.wait(0.25)
-    done = ", ".join(f"{count} {name}" for name, count in sorted(chaos.done.items())) or "no disruptions"
-    print(f"Seed {seed}, {minutes:g} min: {done}. Then {seconds:.0f} s for the remaining runs.\n")
+        exits = play(chaos, minutes, seed, load, task_load, operator)
     if skipped := sum(len(burst.runs) for burst in load.skipped):
         print(f"{skipped:,} planned runs were not enqueued, because the work did not keep up.\n")
     found = collect(load.planned(), folder / "calls.log", watch)
-    exits = Verdict("workers exit when told to, and only then", f"{fleet.started} workers", fleet.faults)
-    return [*(check(found) for check in CHECKS), *limits(found), *operator.verdicts(), exits]
+    tasks = collect_tasks(task_load.enqueued(), fleet.kills)
+    verdicts = [*(check(found) for check in CHECKS), *(check(tasks) for check in TASK_CHECKS)]
+    return [*verdicts, *limits(found), *operator.verdicts(), exits]
+
+
+def dense_tasks(server: SoakServer, folder: Path, minutes: float, seed: int) -> list[Verdict]:
+    from tests.stress.soak.task_checks import TASK_CHECKS, collect_tasks, hits
+    from tests.stress.soak.task_load import TaskLoad
+
+    load = TaskLoad(plan.batches(minutes * 60, seed, **DENSE_TASKS))
+    with closing(Fleet(folder, size=3, shutdown_timeout=DENSE_SHUTDOWN_TIMEOUT)) as fleet:
+        exits = play(DenseChaos(server, fleet, seed, lambda: None), minutes, seed, load)
+    tasks = collect_tasks(load.enqueued(), fleet.kills)
+    return [*(check(tasks) for check in (*TASK_CHECKS, hits)), exits]
+
+
+def play(chaos: Chaos, minutes: float, seed: int, *sources: threading.Thread) -> Verdict:
+    """Disrupt the work that the sources enqueue, let it end, and stop the workers. Judge how they exited."""
+    from tests.stress.soak.checks import Verdict
+
+    fleet = chaos.fleet
+    for source in sources:
+        source.start()
+    chaos.run(minutes * 60)
+    seconds = drain(chaos, *sources)
+    fleet.size = 0
+    while fleet.awake or fleet.frozen or fleet.stopping:
+        chaos.wait(0.25)
+    done = ", ".join(f"{count} {name}" for name, count in sorted(chaos.done.items())) or "no disruptions"
+    print(f"Seed {seed}, {minutes:g} min: {done}. Then {seconds:.0f} s for the remaining runs.\n")
+    return Verdict("workers exit when told to, and only then", f"{fleet.started} workers", fleet.faults)
 
 
 def drain(chaos: Chaos, *sources: threading.Thread) -> float:

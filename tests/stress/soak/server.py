@@ -41,6 +41,9 @@ class SoakServer(devdb.Server):
     def crash(self) -> None:
         self.run("pg_ctl", "stop", "-w", "-s", "-m", "immediate", "-D", self.data)
 
+    def shut_down(self) -> None:
+        self.run("pg_ctl", "stop", "-w", "-s", "-m", "fast", "-D", self.data)
+
     def terminate_backends(self, share: float) -> None:
         self._execute(TERMINATE, DBNAME, share)
 

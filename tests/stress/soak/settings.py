@@ -9,3 +9,4 @@ from tests.stress.soak import plan
 
 DATABASES["default"]["CONN_MAX_AGE"] = 60  # noqa: F405 (as any project in production has it)
 DURABLE = {"LEASE": plan.LEASE, "SUSPEND_AFTER": 0.5, "QUEUES": plan.QUEUES}
+TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
