@@ -20,9 +20,20 @@ BLOCKS = ("sequence", "loop", "keyed", *HANDLERS, *CLEANUPS, *CHILDREN)
 CONCURRENT = ("gather", "gather_outcomes", "group", "await_each")
 ASYNC_BLOCKS = ("timeout", "wait_for", "expired_timeout", *CONCURRENT)
 RETRYING_STEPS = ("retrying_step", "undoable_step")
-WAITING = (*WAITS, *CHILDREN, *RETRYING_STEPS, "timely_message", "timely_child", "expired_timeout")
+WAITING = (
+    *WAITS,
+    *CHILDREN,
+    *RETRYING_STEPS,
+    "timely_message",
+    "timely_child",
+    "expired_timeout",
+    "once_task",
+)
 WITH_ONE_PART = ("loop", "keyed", "try", "call", "detach", "timeout", "wait_for", "expired_timeout")
 WITH_TWO_PARTS = ("fallback", "await_later", *CLEANUPS)
+# A task with at_most_once can't wait, so as a root it is made of these.
+ONCE_STEPS = tuple(each for each in STEPS if each not in WAITING)
+ONCE_BLOCKS = ("sequence", "loop", "keyed", *HANDLERS, *CLEANUPS, *CONCURRENT)
 
 MANUAL_RETRIES = ("retry at once", "retry later")
 ATTEMPTS = ("attempt at once", "attempt later")
@@ -31,6 +42,7 @@ OUTAGES = (*RETRIES, "lasting outage")
 WITH_UNDOS = ("none", "lasting outage", "cancel", "pause")
 EVENTS = (*RETRIES * 3, *WITH_UNDOS, "resume", "fork", "rewind", "import")
 FLAGS = ("fails", "crashes", "slots", "is_task", "continues", "is_direct", "is_cancelled", "is_sync")
+FLAGS += ("is_at_most_once", "is_bulk")
 
 
 def generate(seed):
@@ -47,18 +59,25 @@ class Generator:
         self.has_crashes = self.chance(0.7 if self.event == "none" else 0.15)
         self.leaves = [*random.sample(STEPS, 3) * 2, *random.sample(LEAVES + ASYNC_LEAVES, 4)]
         self.blocks = [*random.sample(CONCURRENT, 2), *random.sample(BLOCKS + ASYNC_BLOCKS, 4)]
+        if self.chance(0.25):
+            self.leaves += ["once_task"] * 3
 
     def program(self):
         is_sync = self.chance(0.2)
         is_task = self.chance(0.2)
-        excluded = {"task"} if is_task else set()
+        is_at_most_once = is_task and self.event in (*OUTAGES, *WITH_UNDOS) and self.chance(0.3)
+        if is_at_most_once:
+            self.leaves, self.blocks = ONCE_STEPS, self.random.sample(ONCE_BLOCKS, 4)
+            self.has_crashes = self.chance(0.5)
+        excluded = {"task", "once_task"} if is_task else set()
         if self.event not in (*WITH_UNDOS, *ATTEMPTS):
             excluded.add("undoable_step")
         sizes = self.split(self.random.randint(6, MAX_NODES - 1), self.random.choice((1, 1, 2, 3)))
         parts = [self.part(size, excluded, is_sync, is_handled=False) for size in sizes]
         continues = not is_task and self.chance(0.15)
         options = {"event": self.event, "moment": self.random.randint(1, 6), "continues": continues}
-        return self.node("program", parts, is_sync=is_sync, is_task=is_task, **options)
+        options |= {"is_sync": is_sync, "is_task": is_task, "is_at_most_once": is_at_most_once}
+        return self.node("program", parts, **options)
 
     def part(self, size, excluded, is_sync, is_handled):
         """Return a tree of at most `size` nodes. Only steps whose errors are handled may fail for good."""
@@ -85,11 +104,15 @@ class Generator:
 
     def leaf(self, kinds, is_handled):
         kind = self.random.choice(kinds)
-        if kind not in STEPS:
+        if kind not in (*STEPS, "once_task"):
             return self.node(kind, is_cancelled=kind == "timely_child" and self.chance(0.5))
         fails = self.event in OUTAGES and self.chance(0.35) and "in the outage"
         if is_handled and self.chance(0.25):
             fails = "for good"
+        if kind == "once_task":
+            crashes = fails and self.chance(0.5) and "instead of failing"
+            flags = {"is_sync": self.chance(0.5), "is_bulk": self.chance(0.4)}
+            return self.node(kind, fails=fails, crashes=crashes, **flags)
         crashes = self.has_crashes and self.chance(0.25) and self.random.choice(("before", "after"))
         return self.node(kind, ms=self.random.choice(DURATIONS), fails=fails, crashes=crashes)
 

@@ -2,10 +2,21 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter, defaultdict
 from typing import NamedTuple
 
-from tests.programs.grammar import CHILDREN, CLEANUPS, CONCURRENT, HANDLERS, OUTAGES, STEPS, list_parts
+from tests.programs.grammar import (
+    ATTEMPTS,
+    CHILDREN,
+    CLEANUPS,
+    CONCURRENT,
+    HANDLERS,
+    OUTAGES,
+    RETRIES,
+    STEPS,
+    list_parts,
+)
 from tests.support.shrinking import Fault
 
 EXPECTED_ERRORS = ("ConnectionError", "StepRetriesExhausted", "TimeoutError", "ExceptionGroup")
@@ -69,6 +80,8 @@ def may_need_more_retries(node, is_concurrent=False):
     failing = [can_fail(part, is_down=True) for part in parts]
     if node["kind"] == "await_later" and failing[0] and (is_concurrent or any(failing[1:])):
         return True  # The parent hasn't asked for the child's result yet.
+    if node["kind"] == "once_task" and "fails" in node and is_concurrent:
+        return True  # Likewise, since another call may fail between the enqueue and the wait.
     if node["kind"] in CLEANUPS and failing[0] and (is_concurrent or any(failing[1:])):
         return True  # The cleanup is interrupted or fails, and so doesn't raise the error again.
     return any(may_need_more_retries(part, is_concurrent or node["kind"] in CONCURRENT) for part in parts)
@@ -94,6 +107,14 @@ class Oracle:
                 if any(self.entries["is undone", path] for path in paths):
                     self.undone |= paths
         self.results = flatten(facts.result)
+        self.is_at_most_once = "is_at_most_once" in program
+        self.once_tasks = [path for path, node in self.nodes.items() if node["kind"] == "once_task"]
+        self.once_tasks += [f"{path}/other" for path in self.once_tasks if "is_bulk" in self.nodes[path]]
+        # Whether a crash has cut off a task with at_most_once
+        self.is_interrupted = any(
+            self.entries["crashes", path]
+            for path in (self.nodes if self.is_at_most_once else self.once_tasks)
+        )
 
     def rest(self, path):
         """Return the paths inside a block, except for those in its first part."""
@@ -109,6 +130,8 @@ class Oracle:
         yield from self.check_order()
         yield from self.check_keys()
         yield from self.check_undos()
+        yield from self.check_once_tasks()
+        yield from self.check_once_root()
         if self.facts.status == "SUCCESS":
             yield from self.check_result()
         for path in self.nodes:
@@ -122,14 +145,28 @@ class Oracle:
             allowed.add("CANCELLED")
         if self.entries["is refused a retry", ""]:
             allowed.add("ERROR")
+        if self.is_at_most_once and self.is_interrupted and self.event not in RETRIES:
+            allowed.add("ERROR")
         if facts.status not in allowed:
             yield Fault(f"the run is {facts.status}", str(facts.endings))
-        if facts.retries > 1 and not (may_need_more_retries(self.program) or can_fail(self.program, False)):
+        if facts.retries > self.count_allowed_retries():
             yield Fault("one retry isn't enough", f"{facts.retries} retries")
         errors = [each.error for each in facts.endings.values() if each.status == "ERROR"]
         for error in {*errors, *(entry.value for entry in self.entries["is retried", ""])}:
-            if not error.endswith(EXPECTED_ERRORS):
+            if not (
+                error.endswith(EXPECTED_ERRORS) or (self.is_interrupted and error.endswith("TaskInterrupted"))
+            ):
                 yield Fault(f"a run fails with {error}", str(facts.endings))
+
+    def count_allowed_retries(self):
+        if may_need_more_retries(self.program) or can_fail(self.program, False):
+            return math.inf
+        if self.is_at_most_once:  # Each crash fails it.
+            return 1 + sum(bool(self.entries["crashes", path]) for path in self.nodes)
+        # The automatic retry leaves a failed task with at_most_once to a manual one.
+        return 1 + (
+            self.event in ATTEMPTS and any("fails" in self.nodes.get(path, ()) for path in self.once_tasks)
+        )
 
     def has_failed(self, node, path):
         first = node["parts"][0]
@@ -143,7 +180,7 @@ class Oracle:
             yield Fault("the result is wrong", f"{self.facts.result} instead of {expected}")
         for path in self.nodes.keys() & self.results:
             kind = self.nodes[path]["kind"]
-            lacks_effect = kind in (*STEPS, "task") and not self.entries["takes effect", path]
+            lacks_effect = kind in (*STEPS, "task", "once_task") and not self.entries["takes effect", path]
             if lacks_effect or (kind in ("atomic_step", "stream", "event") and not self.facts.writes[path]):
                 yield Fault("an effect is lost", path)
         for path, node in self.nodes.items():
@@ -162,6 +199,39 @@ class Oracle:
             yield Fault("a task is enqueued twice", path)
         if len({entry.value for entry in self.entries["draws", path]}) > 1:
             yield Fault("a recorded value changes", path)
+
+    def check_once_tasks(self):
+        """A child with at_most_once starts again only if it has failed, and an operator has retried since."""
+        started, succeeded = set(), set()
+        for event, path, run, _ in self.facts.journal:
+            if event == "is retried by hand":
+                started &= succeeded
+            elif path in self.once_tasks:
+                may_be_new = self.may_repeat(
+                    path.removesuffix("/other")
+                )  # The call may enqueue another task.
+                task = run if may_be_new else path
+                if event == "takes effect":
+                    succeeded.add(task)
+                elif event == "starts":
+                    if task in started:
+                        yield Fault("a task with at_most_once starts again", path)
+                    started.add(task)
+
+    def check_once_root(self):
+        """Only a manual retry repeats an attempt of a root with at_most_once, or starts it after a crash."""
+        attempts, has_crashed = set(), False
+        crashed = set()  # A step notes "crashes" each time, but only does so once.
+        for event, path, _, attempt in self.facts.journal if self.is_at_most_once else ():
+            if event == "is retried by hand":
+                attempts, has_crashed = set(), False
+            elif event == "crashes" and path not in crashed:
+                crashed.add(path)
+                has_crashed = True
+            elif event == "starts":
+                if has_crashed or attempt in attempts:
+                    yield Fault("a root with at_most_once starts again", f"attempt {attempt + 1}")
+                attempts.add(attempt)
 
     def check_order(self):
         delivered = set()

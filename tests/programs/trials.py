@@ -106,6 +106,7 @@ class Trial:
             self.world.note("is refused a retry")  # Its steps have been undone.
             return False
         else:
+            self.world.note("is retried by hand")
             self.run.retry()
         return True
 

@@ -14,7 +14,7 @@ from psycopg.errors import UndefinedTable
 import django_durable
 from django_durable import continue_as_new, keyed, step, workflow, workflow_id
 from django_durable.core.run import Deferred
-from django_durable.exceptions import StepRetriesExhausted
+from django_durable.exceptions import StepRetriesExhausted, TaskInterrupted
 from django_durable.runs.writes import Deferral
 from django_durable.tasks import task
 from django_durable.workflows.runtime.context import enclosing_workflow
@@ -24,7 +24,7 @@ from tests.testapp.models import Ledger
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 HOUR = 3600
 NEVER = 10_000 * HOUR
-FAILURES = (ConnectionError, StepRetriesExhausted, TimeoutError, ExceptionGroup)
+FAILURES = (ConnectionError, StepRetriesExhausted, TaskInterrupted, TimeoutError, ExceptionGroup)
 
 
 class Entry(NamedTuple):
@@ -64,11 +64,14 @@ def begin(node, path, key=None):
     return node["ms"] / 1000
 
 
+def is_failing(node, path):
+    return node.get("fails") == "for good" or (node.get("fails") and get_world(path).is_down)
+
+
 def finish(node, path):
-    world = get_world(path)
-    if node.get("fails") == "for good" or (node.get("fails") and world.is_down):
+    if is_failing(node, path):
         raise ConnectionError(path)
-    world.note("takes effect", path)
+    get_world(path).note("takes effect", path)
     crash(node, path, "after")
     return path
 
@@ -125,7 +128,22 @@ async def undoable_step(path, node, *, idempotency_key):
     return finish(node, path)
 
 
+def work_once(path, node):
+    get_world(path).note("starts", path)
+    if is_failing(node, path):
+        crash(node, path, "instead of failing")
+    return finish(node, path)
+
+
 with override_settings(TASKS=TASKS):
+
+    @task(at_most_once=True)
+    def sync_once_task(path, node):
+        return work_once(path, node)
+
+    @task(at_most_once=True)
+    async def async_once_task(path, node):
+        return work_once(path, node)
 
     @task
     def side_task(path):
@@ -162,10 +180,19 @@ ROOTS = {
     for decorator in (workflow, task)
     for attempts in (1, 2)
 }
+ONCE_ROOTS = {
+    (is_sync, attempts): declare(
+        task, f"once_{attempts}", is_sync, max_attempts=attempts, backoff=get_delay, at_most_once=True
+    )
+    for is_sync in (False, True)
+    for attempts in (1, 2)
+}
 
 
 def get_root(program):
     attempts = 2 if program["event"] in (*ATTEMPTS, "lasting outage") else 1
+    if "is_at_most_once" in program:
+        return ONCE_ROOTS["is_sync" in program, attempts]
     return ROOTS["is_sync" in program, "is_task" in program, attempts]
 
 
@@ -179,6 +206,8 @@ class Execution:
         self.has_ended = False
 
     async def main(self, node, path, done):
+        if "is_at_most_once" in node:
+            self.world.note("starts", path, enclosing_workflow().run.attempt)
         try:
             if node.get("continues"):
                 parts = list_parts(node, path)
@@ -241,6 +270,15 @@ class Execution:
 
     async def _task(self, node, path):
         await self.use("enqueue", path, of=side_task)
+
+    async def _once_task(self, node, path):
+        function = sync_once_task if "is_sync" in node else async_once_task
+        if "is_bulk" not in node:
+            result = await self.use("enqueue", path, node, of=function)
+            return await self.use("result", of=await self.use("retrieve", result.id))
+        calls = [((f"{path}/other", {}), {}), ((path, node), {})]
+        results = await self.use("enqueue_many", calls, of=function)
+        return (await self.use("gather", *[await self.use("retrieve", each.id) for each in results]))[-1]
 
     async def _event(self, node, path):
         await self.use("set_event", path, path)
