@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import threading
 from functools import partial
 
 import pytest
@@ -26,9 +27,11 @@ from django_durable.testing import advance, crash_at, drain
 from django_durable.testing.draining import EndlessDrain
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.maintenance.timers import enqueue_delayed
+from django_durable.workflows.runtime.context import enclosing_workflow
 from django_durable.workflows.steps import batches
 from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
+from tests.support.waiting import until
 from tests.tasks.pauses import pause_own_task
 from tests.testapp.models import Ledger
 
@@ -267,6 +270,34 @@ def test_a_restart_of_the_database_does_not_fail_a_task_that_has_not_noticed_it(
     run = enqueue_as("once", Work())
     worker.start()
     assert run.result(timeout=30) == "done"
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_a_shutdown_between_the_mark_and_the_first_line_leaves_the_task_to_another_worker(
+    enqueue_as, transactional_db, monkeypatch, is_async
+):
+    from django_durable.tasks import execution
+
+    mark, has_ended = execution.mark_as_begun, threading.Event()
+
+    def mark_slowly(min_format):
+        mark(min_format)
+        until(lambda: enclosing_workflow().stop.reason)
+        has_ended.set()
+
+    monkeypatch.setattr(execution, "mark_as_begun", mark_slowly)
+    work = Work()
+    run = enqueue_as("once", work.acall if is_async else work)
+    worker = BackgroundWorker(slots=1, shutdown_timeout=0, no_scheduler=True)
+    worker.start()
+    try:
+        until(lambda: "begun" in run.record.headers)
+    finally:
+        worker.stop()
+    assert has_ended.wait(30)
+    monkeypatch.undo()
+    drain()
+    assert (run.result_now, work.starts) == ("done", 1)
 
 
 class TestAsChild:

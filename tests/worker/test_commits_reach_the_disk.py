@@ -6,7 +6,9 @@ import pytest
 from django.db import connection
 
 from django_durable import send, set_event, step, workflow, workflow_id
+from django_durable.models import Queue
 from django_durable.testing import drain
+from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -18,6 +20,10 @@ RECORD_COMMITS = """
         FOR EACH ROW EXECUTE FUNCTION pg_temp.record_commit();
     CREATE CONSTRAINT TRIGGER record_commit AFTER INSERT ON durable_message INITIALLY DEFERRED
         FOR EACH ROW EXECUTE FUNCTION pg_temp.record_commit();
+"""
+RECORD_CLAIMS = """
+    CREATE CONSTRAINT TRIGGER record_commit AFTER UPDATE ON durable_workflow_status INITIALLY DEFERRED
+        FOR EACH ROW WHEN (NEW.status = 'PENDING') EXECUTE FUNCTION pg_temp.record_commit();
 """
 
 
@@ -52,3 +58,21 @@ def test_a_runs_writes_commit_synchronously_even_if_the_session_turns_off_synchr
         finally:
             cursor.execute("DROP FUNCTION pg_temp.record_commit CASCADE; DROP TABLE commits")
             cursor.execute("RESET synchronous_commit")
+
+
+@pytest.mark.parametrize("limits", [{}, {"concurrency": 5}])
+def test_the_claim_of_a_task_waits_for_the_disk_unlike_that_of_a_workflow(settings, limits):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.testapp.jobs import add
+
+    Queue.objects.set("default", **limits)
+    with connection.cursor() as cursor:
+        cursor.execute(f"{RECORD_COMMITS} {RECORD_CLAIMS}")
+        try:
+            for job in (add, echo):
+                job.enqueue(1)
+                drain()
+            cursor.execute("SELECT setting FROM commits")
+            assert cursor.fetchall() == [("local",), ("off",)]
+        finally:
+            cursor.execute("DROP FUNCTION pg_temp.record_commit CASCADE; DROP TABLE commits")

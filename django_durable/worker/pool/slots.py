@@ -14,7 +14,7 @@ from typing import Literal
 
 from django.db import Error
 
-from django_durable.core.header_keys import INTERRUPTIONS_HEADER
+from django_durable.core.header_keys import BEGUN_HEADER, INTERRUPTIONS_HEADER
 from django_durable.core.obstacles import MAX_INTERRUPTIONS, Obstacle
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run, Waiting
 from django_durable.database.locks import MAX_BLOCKED
@@ -317,9 +317,16 @@ class Slots:
         """
         executions = list(self.active.copy())
         calls = {each: running for each in executions if (running := each.activity.process_calls)}
-        self._forget(list(calls))
+        beginning = {
+            each: context for each in executions if (context := each.context) and context.is_about_to_begin
+        }
+        self._forget([*calls, *beginning])
         while any(calls.values()) and time.monotonic() < deadline:
             time.sleep(KILL_CHECK_INTERVAL)
+        for context in beginning.values():
+            # A task with at_most_once=True that hasn't reached its first line by now never will.
+            if context.is_about_to_begin and not context.activity.process_calls:
+                self._add_headers(context.run, {BEGUN_HEADER: None})
         self._release_interrupted([each.run for each in executions])
         self._forget(executions)
 
@@ -331,9 +338,13 @@ class Slots:
         self.writer.note_interruptions(runs)
         for run in runs:
             starts = [*json.loads(run.headers).get(INTERRUPTIONS_HEADER, ()), run.started_us]
-            headers = json.dumps({INTERRUPTIONS_HEADER: starts[-MAX_INTERRUPTIONS:]})
-            self.writer.submit(Receipt(Change(run.fence, "update_added_headers", {"headers": headers})))
+            self._add_headers(run, {INTERRUPTIONS_HEADER: starts[-MAX_INTERRUPTIONS:]})
         self.writer.release(runs, is_unstarted=False)
+
+    def _add_headers(self, run: Run, headers: dict[str, object]) -> None:
+        self.writer.submit(
+            Receipt(Change(run.fence, "update_added_headers", {"headers": json.dumps(headers)}))
+        )
 
     def join(self, deadline: float) -> bool:
         """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""

@@ -34,6 +34,7 @@ class Kind(IntEnum):
 
     # From the process
     STARTED = auto()  # its process id. The call's timeout begins.
+    FIRST_LINE = auto()  # The code of a task with at_most_once=True begins.
     WANTS_CONNECTION = auto()
     STOPS_WAITING = auto()  # for a connection
     LEAVES_SLOT = auto()  # a WaitKind

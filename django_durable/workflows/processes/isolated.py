@@ -324,6 +324,8 @@ class ProcessCall:
         running = [] if self._context is None else self._context.activity.process_calls
         running.append(self)
         try:
+            if self._context is not None and self._context.is_about_to_begin:
+                self._context.stop.check()  # Its worker may have removed the task's mark.
             release_wanted_connections()
             process.call(pickled, self.target.limits, pool.recycling)
             with self._waiting_for(Obstacle.PROCESS):
@@ -341,6 +343,8 @@ class ProcessCall:
             else:
                 last_messages = pool.remove(process)
                 self._replies.update(last_messages)  # The result may have arrived just now.
+            if self._context is not None and Kind.FIRST_LINE in self._replies:
+                self._context.is_about_to_begin = False
             running.remove(self)
             for wait in self._connection_waits:
                 wait.close()

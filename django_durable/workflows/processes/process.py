@@ -120,6 +120,12 @@ def pausing_timeouts() -> Iterator[None]:
         worker.send(Kind.RESUMES_TIMEOUT)
 
 
+def report_first_line() -> None:
+    """In a task process, tell the worker that the task's code begins. Elsewhere, do nothing."""
+    if (worker := _worker_link.get()) is not None:
+        worker.send(Kind.FIRST_LINE)
+
+
 def bind_step(module: str, qualname: str, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
     try:
         function = attrgetter(f"{qualname}.declaration.function")(sys.modules[module])

@@ -2,6 +2,8 @@
 
 Just before the task's code, a mark that identifies the attempt is committed to the run's headers. Whoever
 finds that mark later fails the task instead of starting it. Django tasks and Celery tasks both work this way.
+
+A worker that exits before a Django task has reached its first line removes the mark again.
 """
 
 from __future__ import annotations
@@ -10,12 +12,13 @@ import json
 
 from django_durable.core.formats import BEGUN_FORMAT
 from django_durable.core.header_keys import BEGUN_HEADER, FORMAT_HEADER
+from django_durable.core.run import Deferred
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import TaskInterrupted
 from django_durable.models import WorkflowStatus
-from django_durable.runs.writes import Change, CommitCheck
+from django_durable.runs.writes import Change, CommitCheck, Deferral
 from django_durable.workflows.current_run import get_run_context
-from django_durable.workflows.processes.process import pausing_timeouts
+from django_durable.workflows.processes.process import pausing_timeouts, report_first_line
 from django_durable.workflows.runtime.context import step_number
 from django_durable.workflows.runtime.hosting import call_package_code
 
@@ -31,6 +34,24 @@ def mark_as_begun(min_format: int = BEGUN_FORMAT) -> None:
     change = Change(context.fence, "update_added_headers", {"headers": headers}, CommitCheck.NONE)
     with pausing_timeouts():
         call_package_code(context.journal.commit, change)
+
+
+def prepare_to_begin() -> None:
+    """Check that a Django task may begin in this worker, which may remove its mark until the first line."""
+    refuse_repeat()
+    context = get_run_context()
+    context.is_about_to_begin = True
+    if context.host.stopping.is_set():  # Leave it to a worker that has the time to finish it.
+        raise Deferral(Deferred(0, forgiven=1, keeps_position=True))
+
+
+def reach_first_line() -> None:
+    """Note that a Django task's code begins now. Raise Superseded if its worker may have removed the mark."""
+    context = get_run_context()
+    # A worker stops the run before it reads this flag, so one of the two sees what the other has done.
+    context.is_about_to_begin = False
+    context.stop.check()
+    report_first_line()
 
 
 def has_begun() -> bool:

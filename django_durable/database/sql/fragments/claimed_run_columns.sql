@@ -4,4 +4,7 @@ w.id, w.claim_token, w.name, w.queue, w.input, w.serialization, w.attempt, w.max
     (extract(epoch FROM w.started_at) * 1000000)::bigint, (extract(epoch FROM w.deadline) * 1000000)::bigint,
     w.parent_id, w.headers, w.rank, w.seq,
     (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = w.id LIMIT 1) IS NOT NULL,
-    w.executor_id, {{was_interrupted w.activity}}
+    w.executor_id,
+    -- The first operand is always true. It makes the claim of a task wait for the disk, because a task whose claim was lost
+    -- in a server crash would start again without any record of its interruption.
+    CASE WHEN w.headers ? 'task' THEN {{commit_to_disk}} END IS DISTINCT FROM '' AND {{was_interrupted w.activity}}
