@@ -33,7 +33,7 @@ from django_durable.tasks.contract import (
     task_enqueued,
 )
 from django_durable.tasks.declaration import get_run_name
-from django_durable.tasks.results import create_result, is_observed
+from django_durable.tasks.results import copy_result, create_result, is_observed
 from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.calls.children import inherit_rows
 from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
@@ -69,8 +69,7 @@ class BulkEnqueue:
             warn_about_other_transaction(using)
             insert = partial(storage.insert_unrecorded, self.backend, self.task)
             return self._announce(run_in_transaction(partial(map_calls, insert, self.runs), using))
-        created = guarded(partial(insert_many, self._encode(), uuid7s(len(self.runs))))
-        return self._announce(_list_enqueued(created))
+        return self._announce_new(guarded(partial(insert_many, self._encode(), uuid7s(len(self.runs)))))
 
     def _enqueue_children(self, context: WorkflowContext, number: int, _calls: Sequence[Call]) -> list[str]:
         if not self.runs:
@@ -85,15 +84,15 @@ class BulkEnqueue:
                     self.backend, self.task, run._replace(options=options), context, number
                 )
 
-            enqueued = map_calls(insert, self.runs)
+            results = self._announce(map_calls(insert, self.runs))
         else:
             runs = self._encode()
             runs = runs._replace(
                 options=inherit_rows(context, runs.options),
                 own_options=[inherit_rows(context, each) for each in runs.own_options],
             )
-            enqueued = _list_enqueued(enqueue_children(runs, parent, restarts=restarts))
-        return [result.id for result in self._announce(enqueued)]
+            results = self._announce_new(enqueue_children(runs, parent, restarts=restarts))
+        return [result.id for result in results]
 
     def _encode(self) -> NewRuns:
         inputs = map_calls(lambda call: serializer.encode_call(*call), self.calls)
@@ -108,11 +107,29 @@ class BulkEnqueue:
         )
 
     def _announce(self, enqueued: list[EnqueueResult]) -> list[TaskResult[..., Any]]:
-        sends = is_observed(task_enqueued, log_task_enqueued, logging.DEBUG)
         return [
-            storage.announce(self.backend, self.task, run.call, each, sends=sends)
+            storage.announce(self.backend, self.task, run.call, each)
             for run, each in zip(self.runs, enqueued, strict=True)
         ]
+
+    def _announce_new(self, created: dict[str, int]) -> list[TaskResult[..., Any]]:
+        """Do what `_announce()` does, but faster, given the id and the creation time of each run."""
+
+        @cache  # The runs of one statement share their time.
+        def get_template(created_at: int) -> TaskResult[..., Any]:
+            enqueued_at = storage.match_use_tz(from_microseconds(created_at))
+            return create_result(
+                self.task, (), {}, id="", enqueued_at=enqueued_at, backend=self.backend.alias
+            )
+
+        results = [
+            copy_result(get_template(created_at), run_id, run.call.args, run.call.kwargs)
+            for run, (run_id, created_at) in zip(self.runs, created.items(), strict=True)
+        ]
+        if is_observed(task_enqueued, log_task_enqueued, logging.DEBUG):
+            for result in results:
+                task_enqueued.send(type(self.backend), task_result=result)
+        return results
 
     def _read_results(self, context: WorkflowContext, ids: list[str]) -> list[TaskResult[..., Any]]:
         context.enqueued_tasks.update(dict.fromkeys(ids, self.task))
@@ -127,8 +144,3 @@ class BulkEnqueue:
         return [
             results.get(each) or create_result(self.task, *calls.get(each, ((), {})), id=each) for each in ids
         ]
-
-
-def _list_enqueued(created: dict[str, int]) -> list[EnqueueResult]:
-    to_datetime = cache(from_microseconds)  # The runs of one statement share their time.
-    return [EnqueueResult(run_id, to_datetime(at)) for run_id, at in created.items()]

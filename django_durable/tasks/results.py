@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import logging
 from collections.abc import Callable, Sequence
 from traceback import format_exception
@@ -15,6 +16,7 @@ from django_durable import compat
 from django_durable.payloads.errors import RECORDED_TRACEBACK
 from django_durable.tasks.contract import AnyTask, TaskError, TaskResult, TaskResultStatus, task_logger
 
+FIELDS = tuple(field.name for field in dataclasses.fields(TaskResult))
 TIMES = ("enqueued_at", "started_at", "finished_at", "last_attempted_at")
 
 
@@ -27,6 +29,17 @@ def create_result(
     result = TaskResult(task=task, args=[], kwargs={}, **fields)
     update_result(result, args=list(args), kwargs=kwargs)  # The constructor accepts only JSON.
     return result
+
+
+def copy_result(
+    result: TaskResult[..., Any], result_id: str, args: list[Any], kwargs: dict[str, Any]
+) -> TaskResult[..., Any]:
+    """Copy the result of a task that hasn't started, for another call. This is faster than creating one."""
+    own = {"id": result_id, "args": args, "kwargs": kwargs, "errors": [], "worker_ids": []}
+    copy: TaskResult[..., Any] = object.__new__(TaskResult)
+    for name in FIELDS:
+        object.__setattr__(copy, name, own[name] if name in own else getattr(result, name))
+    return copy
 
 
 def create_local_result(task: AnyTask, args: Sequence[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
