@@ -383,6 +383,8 @@ def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -
             hint = suggestion(CELERY_OPTIONS.get(name, name), options)
             if name == "time_limit" and "isolated" in known:
                 hint += " To stop the task at that limit, also pass isolated=True."
+            elif name in DecoratorOptions.__optional_keys__ and not issubclass(task_class, DurableTask):
+                hint = "; to use it, set the BACKEND in TASKS to 'django_durable.tasks.DurableBackend'"
             raise TypeError(f"{caller} has no option {name!r}{hint}")
 
 

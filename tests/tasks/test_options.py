@@ -103,7 +103,7 @@ def test_an_option_that_the_backend_does_not_support_raises_an_error_naming_the_
     settings.TASKS = {"default": {"BACKEND": f"{contract.ImmediateBackend.__module__}.ImmediateBackend"}}
     from django_durable.tasks import task
 
-    with pytest.raises(TypeError, match=r"ImmediateBackend.*'max_attempts'"):
+    with pytest.raises(TypeError, match=r"ImmediateBackend.*'max_attempts'.*TASKS.*DurableBackend"):
         task(max_attempts=3)(test_enqueueing_a_task_takes_one_query)
 
 
