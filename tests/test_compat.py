@@ -316,6 +316,15 @@ def test_execute_script_returns_the_result_of_the_last_statement_or_the_first_er
     assert result.get_value(0, 0) == b"2"
 
 
+def test_select_result_moves_a_cursor_to_any_result_and_raises_index_error_beyond_them(other):
+    cursor = other.connection.execute("SELECT 1; SELECT 2; SELECT 3")
+    for index, value in (-1, 3), (-3, 1), (1, 2), (1, 2):
+        compat.select_result(cursor, index)
+        assert cursor.fetchall() == [(value,)]
+    with pytest.raises(IndexError):
+        compat.select_result(cursor, -4)
+
+
 def test_is_busy_is_true_only_while_the_connection_executes_a_query(other):
     seen = []
     other.connection.add_notice_handler(lambda notice: seen.append(compat.is_busy(other.connection)))
