@@ -1,6 +1,6 @@
-"""Hides the package's queries from the project's `connection.execute_wrapper()` functions.
+"""Tells the project's `connection.execute_wrapper()` functions and queries from the package's own.
 
-This applies to the wrappers that are installed by the hooks in DURABLE["CONTEXT"].
+The package's queries are hidden from the wrappers that are installed by the hooks in DURABLE["CONTEXT"].
 """
 
 from __future__ import annotations
@@ -12,10 +12,20 @@ from functools import partial
 from typing import Any
 
 from django.db import connections
+from django.db.backends.base.base import BaseDatabaseWrapper
 
 from django_durable import compat
 
 Wrapper = Callable[..., Any]
+
+
+def has_project_wrappers(connection: BaseDatabaseWrapper) -> bool:
+    """Return whether the connection has an execute wrapper that the package didn't install."""
+    return any(map(_is_project_wrapper, compat.get_execute_wrappers(connection)))
+
+
+def _is_project_wrapper(wrapper: Wrapper) -> bool:
+    return not _is_in_package(getattr(wrapper, "__module__", None) or "")
 
 
 @contextmanager
@@ -28,7 +38,7 @@ def hiding_own_queries(hook: AbstractContextManager[Any]) -> Iterator[None]:
             wrappers = compat.get_execute_wrappers(connection)
             for index in range(before.get(connection, 0), len(wrappers)):
                 wrapper = wrappers[index]
-                if not _is_in_package(getattr(wrapper, "__module__", "")):
+                if _is_project_wrapper(wrapper):
                     wrappers[index] = partial(_call_unless_own, wrapper)
                     replaced.append((wrappers, wrappers[index], wrapper))
         try:

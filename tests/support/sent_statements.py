@@ -32,4 +32,5 @@ SETTINGS = (
     "set_short_lock_timeout",
     "set_sorts_forbidden",
     "set_sorts_allowed",
+    "select_end_marker",
 )
