@@ -27,6 +27,7 @@ class Proxy:
         self._door.bind(str(folder / ".s.PGSQL.5432"))
         self._door.listen()
         self._is_open = True
+        self.is_silent = False  # whether it holds back all traffic, including new connections
         self.url = (
             f"postgresql://{self._server.get('user', '')}@/{self._server['dbname']}"
             f"?host={quote(str(folder), safe='')}&port=5432"
@@ -52,7 +53,7 @@ class Proxy:
     def _run(self) -> None:
         while self._is_open:
             alive = [end for end in self._lines if end not in self._dead]
-            for end in select.select([self._door, *alive], [], [], GLANCE)[0]:
+            for end in select.select([] if self.is_silent else [self._door, *alive], [], [], GLANCE)[0]:
                 if end is self._door:
                     self._accept()
                 elif end in self._lines and end not in self._dead:
