@@ -1,4 +1,4 @@
-"""Exceptions of popular libraries are restored intact. Each test needs its library."""
+"""Exceptions and models of popular libraries are restored intact. Each test needs its library."""
 
 from __future__ import annotations
 
@@ -10,7 +10,8 @@ from urllib.error import HTTPError
 
 import pytest
 
-from django_durable import register_exception
+from django_durable import json_serializer, register_exception
+from django_durable.exceptions import PayloadUnreadable
 from django_durable.payloads.errors import describe, restore
 
 
@@ -121,3 +122,28 @@ def test_a_project_can_register_a_custom_exception_class():
     register_exception(Sealed, lambda error: error.value, Sealed)
     assert again(Sealed([1, 2])).value == [1, 2]
     assert again(ValueError(Sealed("held"))).args[0].value == "held"
+
+
+def test_a_new_required_field_of_an_sdks_model_is_none(monkeypatch):
+    types = pytest.importorskip("openai.types")
+    with monkeypatch.context() as older_release:
+        older_release.delitem(types.CompletionUsage.model_fields, "prompt_tokens")
+        text = json_serializer.dumps(types.CompletionUsage.construct(completion_tokens=3, total_tokens=7))
+    assert 'prompt_tokens"' not in text
+    usage = json_serializer.loads(text)
+    assert (usage.prompt_tokens, usage.total_tokens) == (None, 7)
+
+
+def test_a_projects_model_on_an_sdks_base_class_needs_a_default_for_a_new_field(monkeypatch):
+    openai = pytest.importorskip("openai")
+    create_model = import_module("pydantic").create_model
+
+    def deploy(**fields):
+        model = create_model("Quote", __base__=openai.BaseModel, __module__=__name__, **fields)
+        monkeypatch.setitem(globals(), "Quote", model)
+        return model
+
+    text = json_serializer.dumps(deploy(price=int)(price=5))
+    deploy(price=int, tax=int)
+    with pytest.raises(PayloadUnreadable, match="'tax'"):
+        json_serializer.loads(text)
