@@ -1,6 +1,6 @@
 """pytest hooks that fail a test which reaches its time limit, even if something catches the exception.
 
-pytest-timeout raises it wherever the test happens to be. `drain()`, for example, records it as a run's error.
+pytest-timeout raises it wherever the test happens to be. A workflow, for example, records it as its error.
 """
 
 from __future__ import annotations
