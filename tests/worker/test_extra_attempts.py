@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import suppress
+from unittest.mock import patch
 
 import pytest
 from asgiref.sync import async_to_sync
@@ -20,6 +21,7 @@ from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.run_page import page
 from tests.support.waiting import until
+from tests.testapp.models import Ledger
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 effects = []
@@ -254,6 +256,35 @@ def test_an_ordinary_bug_gets_no_extra_attempt(worker, sql):
     run = order(as_step(lambda: execute(sql), atomic=True))
     until(lambda: "refund" in effects)
     assert run.status == Status.ERROR
+
+
+def test_a_missing_value_is_an_ordinary_bug_even_if_a_table_has_its_columns_name(worker):
+    with patch.object(Ledger._meta, "db_table", "name"):
+        run = order(as_step(lambda: Group.objects.create(name=None), atomic=True))
+        until(lambda: run.status in (Status.ERROR, Status.WAITING))
+    assert run.status == Status.ERROR
+
+
+def test_a_new_required_column_is_recognized_even_if_a_table_has_its_name(worker, database):
+    database.change(ADDED_COLUMN)
+    with patch.object(Ledger._meta, "db_table", "is_new"):
+        run = order(ship)
+        assert wait_for_extra_attempt() == run.id
+
+
+@pytest.mark.parametrize(
+    ("message", "status"),
+    [
+        ("列auth_group.nameは存在しません", Status.WAITING),
+        ("列u0.nameは存在しません", Status.WAITING),
+        ("列auth_group.typoは存在しません", Status.ERROR),
+    ],
+)
+def test_a_missing_column_is_recognized_in_a_language_without_spaces(worker, message, status):
+    sql = f"DO $$ BEGIN RAISE undefined_column USING MESSAGE = '{message}'; END $$"
+    run = order(as_step(lambda: execute(sql), atomic=True))
+    until(lambda: run.status in (Status.ERROR, Status.WAITING))
+    assert run.status == status
 
 
 def test_a_cleanup_gets_no_extra_attempt_for_the_error_that_it_handles(worker, database):
