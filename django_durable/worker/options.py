@@ -107,7 +107,7 @@ def _parse_path(text: str) -> Path:
     is_writable = os.access(path if path.exists() else path.parent, os.W_OK)
     if path.is_dir() or not path.parent.is_dir() or not is_writable:
         raise ArgumentTypeError(f"cannot write to {quoted(text)}")
-    return path
+    return path.absolute()  # A task may change the working directory.
 
 
 def _parse_name(text: str, kind: str = "queue name") -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import traceback
+from contextlib import chdir
 
 import pytest
 
@@ -77,6 +78,16 @@ def test_each_failed_attempt_logs_a_warning_with_the_error_and_its_location(capl
         assert (
             "ZeroDivisionError: division by zero, at tests/exceptions/test_tracebacks.py:" in record.message
         )
+
+
+def test_a_failure_is_logged_with_its_location_after_the_working_directory_was_deleted(caplog, tmp_path):
+    once.enqueue()
+    with chdir(tmp_path):
+        tmp_path.rmdir()
+        drain()
+    (record,) = [record for record in caplog.records if record.levelno == logging.ERROR]
+    assert record.exc_info[0] is ZeroDivisionError
+    assert f"{__file__}:" in record.message
 
 
 def test_the_traceback_of_an_injected_step_error_shows_the_calling_line(caplog):

@@ -69,7 +69,7 @@ def test_a_child_process_gets_the_options_of_its_parent():
     again = parse(
         *[argument for argument in build_child_arguments(told, 1) if not argument.startswith("--verbosity")]
     )
-    assert again == {**told, "child": True, "heartbeat_file": Path("beat.1")}
+    assert again == {**told, "child": True, "heartbeat_file": Path("beat.1").absolute()}
 
 
 def test_the_supervisors_heartbeat_file_reflects_the_oldest_heartbeat_of_its_child_processes(tmp_path):

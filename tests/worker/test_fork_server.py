@@ -18,7 +18,7 @@ from tests.support.child_processes import is_gone
 pytestmark = pytest.mark.slow
 
 CODE = """
-import logging, os, socket, sys, threading, time
+import logging, os, socket, sys, tempfile, threading, time
 
 from django.conf import settings
 
@@ -45,6 +45,23 @@ def refresh():
     print("refreshed")
 
 threading.Thread(target=refresh, daemon=True).start()
+"""
+WANDERING = """
+@step(isolated="reuse")
+def reused():
+    work()
+
+@workflow(name="reusing")
+def reusing():
+    reused()
+
+@workflow(name="wander")
+def wander():
+    wander_off()
+
+def wander_off():
+    os.chdir(tempfile.mkdtemp(dir=os.path.dirname(__file__)))
+    os.rmdir(os.getcwd())
 """
 CALL_COMMAND = "from django.core.management import call_command; call_command('run_queues', '--burst', {})"
 
@@ -81,6 +98,33 @@ def test_the_project_is_loaded_again_only_after_the_fork_server_has_died(project
     enqueue()
     worker.until(lambda: worker.output.count("succeeded") == 2)
     assert worker.stop() == 0
+
+
+@pytest.mark.parametrize("deleted", ["the worker's first folder", "a job's folder", "isolated code's folder"])
+def test_isolated_code_runs_after_the_working_directory_was_deleted(project, server, deleted):
+    def run(*names):
+        for name in names:
+            run_id = server.value(f"SELECT durable_enqueue('{name}')")
+            worker.says(f"{run_id}.* (succeeded|failed)")
+
+    project.write("app/workflows.py", WANDERING)
+    if deleted == "isolated code's folder":
+        project.write("app/workflows.py", "work = wander_off")
+    release = project.folder / "release"
+    release.mkdir()
+    script = "import os, sys; os.chdir('release'); os.execv(sys.executable, [sys.executable, *sys.argv[1:]])"
+    worker = project.start("-c", script, "-m", "django", "run_queues")
+    worker.until(lambda: server.value("SELECT count(*) FROM durable_executor"))
+    if deleted == "the worker's first folder":
+        release.rmdir()
+    elif deleted == "a job's folder":
+        run("wander")
+    run("job", "reusing", "reusing")
+    [fork_server] = psutil.Process(worker.pid).children()
+    fork_server.kill()  # Its successor starts in the worker's directory.
+    until(lambda: is_gone(fork_server.pid))
+    run("job")
+    assert server.value("SELECT array_agg(DISTINCT status::text) FROM durable_workflow_status") == ["SUCCESS"]
 
 
 def test_a_project_with_a_connection_pool_is_loaded_once(project, enqueue):

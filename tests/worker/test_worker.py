@@ -19,6 +19,7 @@ from django.db import connection
 
 from django_durable import Status, asleep, step, workflow
 from django_durable.models import Executor, Queue, WorkflowStatus
+from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.maintenance.retention import Pruner
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool import slots
@@ -422,6 +423,19 @@ def test_a_worker_writes_its_heartbeat_file(tmp_path: Path):
     file = tmp_path / "beat"
     burst(f"--heartbeat-file={file}", "--worker-id=here")
     assert file.exists()
+
+
+def test_a_relative_heartbeat_file_stays_in_place_when_the_directory_changes(tmp_path, monkeypatch):
+    (elsewhere := tmp_path / "elsewhere").mkdir()
+    monkeypatch.chdir(tmp_path)
+    worker = BackgroundWorker(heartbeat_file="beat")
+    monkeypatch.chdir(elsewhere)
+    worker.start()
+    try:
+        until(lambda: list(tmp_path.rglob("beat")))
+    finally:
+        worker.stop()
+    assert not (elsewhere / "beat").exists()
 
 
 def events(caplog: pytest.LogCaptureFixture) -> list[str]:

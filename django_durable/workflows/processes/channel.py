@@ -104,7 +104,7 @@ class LogLevels(NamedTuple):
 class Environment(NamedTuple):
     """The state that a task process copies from its worker. Tests may change it after startup."""
 
-    directory: str
+    directory: str | None  # None if it has been deleted
     path: list[str]
     databases: dict[str, tuple[str, dict[str, int]]]  # the name and the timeouts of each alias
     log_levels: LogLevels

@@ -226,7 +226,9 @@ class CallServer:
                 _termination.request()
 
     def _adopt(self, environment: Environment) -> None:
-        os.chdir(environment.directory)
+        if environment.directory is not None:
+            with suppress(FileNotFoundError):  # It has been deleted since the worker looked.
+                os.chdir(environment.directory)
         sys.path[:] = environment.path
         self._recycling = environment.recycling
         self._reloads_templates = environment.reloads_templates

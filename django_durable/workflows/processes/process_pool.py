@@ -221,9 +221,10 @@ def _describe_environment(recycling: Recycling) -> Environment:
         )
         for alias, given in connections.settings.items()
     }
-    return Environment(
-        os.getcwd(), sys.path.copy(), databases, get_levels(), recycling, pool.reloads_templates
-    )
+    directory = None
+    with suppress(OSError):  # A deploy or a task may have deleted it.
+        directory = os.getcwd()
+    return Environment(directory, sys.path.copy(), databases, get_levels(), recycling, pool.reloads_templates)
 
 
 class ProcessPool:
