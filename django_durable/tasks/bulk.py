@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Sequence
 from functools import cache, partial
 from typing import Any
@@ -126,7 +125,7 @@ class BulkEnqueue:
             copy_result(get_template(created_at), run_id, run.call.args, run.call.kwargs)
             for run, (run_id, created_at) in zip(self.runs, created.items(), strict=True)
         ]
-        if is_observed(task_enqueued, log_task_enqueued, logging.DEBUG):
+        if is_observed(task_enqueued, log_task_enqueued):
             for result in results:
                 task_enqueued.send(type(self.backend), task_result=result)
         return results

@@ -13,8 +13,16 @@ from django.dispatch import Signal
 from django.utils import timezone
 
 from django_durable import compat
+from django_durable.core.task_logs import shows_repeated_lines
 from django_durable.payloads.errors import RECORDED_TRACEBACK
-from django_durable.tasks.contract import AnyTask, TaskError, TaskResult, TaskResultStatus, task_logger
+from django_durable.tasks.contract import (
+    AnyTask,
+    TaskError,
+    TaskResult,
+    TaskResultStatus,
+    task_enqueued,
+    task_logger,
+)
 
 FIELDS = tuple(field.name for field in dataclasses.fields(TaskResult))
 TIMES = ("enqueued_at", "started_at", "finished_at", "last_attempted_at")
@@ -60,9 +68,13 @@ def update_result(result: TaskResult[..., Any], **fields: Any) -> None:
         object.__setattr__(result, name, value)
 
 
-def is_observed(signal: Signal, log_receiver: Callable[..., None], level: int = logging.INFO) -> bool:
-    """Return whether sending a task signal would have any effect, such as Django's log line at `level`."""
-    return task_logger.isEnabledFor(level) or not compat.is_only_receiver(signal, log_receiver)
+def is_observed(signal: Signal, log_receiver: Callable[..., None]) -> bool:
+    """Return whether sending a task signal would have any effect, such as Django's routine log line."""
+    if signal is task_enqueued:
+        is_logged = task_logger.isEnabledFor(logging.DEBUG)
+    else:
+        is_logged = shows_repeated_lines(task_logger)
+    return is_logged or not compat.is_only_receiver(signal, log_receiver)
 
 
 def describe_error(error: BaseException) -> TaskError:

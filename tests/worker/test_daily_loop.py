@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from contextlib import closing
 
 import django
@@ -169,6 +170,28 @@ def test_djangos_routine_lines_are_printed_if_its_logger_has_a_level(project):
     output = work(project)
     assert "state=RUNNING" in output
     assert count_tracebacks(output) == [1, 1, 1]
+
+
+@pytest.mark.parametrize(
+    ("handlers", "states"),
+    [(["console"], []), (["console", "errors"], []), (["console", "file"], ["RUNNING", "SUCCESSFUL"])],
+)
+def test_djangos_routine_lines_are_built_only_if_a_handler_accepts_them(project, handlers, states):
+    set_loggers(project, {"": {"handlers": handlers, "level": "INFO"}})
+    project.write(
+        "app/workflows.py",
+        """
+        def build_record(*args, **kwargs):
+            record = logging.LogRecord(*args, **kwargs)
+            print("built", record.getMessage())
+            return record
+
+        logging.setLogRecordFactory(build_record)
+        """,
+    )
+    assert re.findall(r"built .*state=(\w+)", work(project, jobs="greet")) == states
+    if states:
+        assert re.findall(r"state=(\w+)", (project.folder / "all.log").read_text()) == states
 
 
 def test_a_mail_handler_without_a_level_gets_no_routine_lines(project):
