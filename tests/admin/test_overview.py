@@ -109,6 +109,15 @@ def test_failures_of_the_last_hour_are_grouped_by_workflow_and_type_of_error(adm
     assert [run.pk for run in found] == [last.pk]
 
 
+def test_a_group_of_failures_shows_its_first_and_its_latest_failure_in_the_time_range(admin_client):
+    for minutes in (5, 20, 45, 90):
+        failed(ValueError("no"), ago=timedelta(minutes=minutes))
+    failed(KeyError("another cause"), ago=timedelta(minutes=55))
+    html = admin_client.get(FRONT).content.decode()
+    ages = re.findall(r'data-label="(First|Latest)">.*?(\d+)\smin ago', html)
+    assert ages == [("First", "45"), ("Latest", "5"), ("First", "55"), ("Latest", "55")]
+
+
 def test_a_group_of_failures_has_a_retry_button_only_if_one_of_its_runs_can_be_retried(admin_client):
     charge = step(name="charge", undo=refund)(lambda: None)
 
