@@ -143,6 +143,8 @@ class Basket(list):  # type: ignore[type-arg]
         (foreign("__array__", "tolist", "tobytes", "__iter__"), "pass value.tolist()"),
         (foreign("__array__", "to_dict", "__iter__"), "pass value.to_dict()"),
         (foreign("model_dump", "__iter__"), "pass value.model_dump()"),
+        (foreign("raise_for_status", "__iter__"), "value.status_code"),  # a response of requests
+        (foreign("raise_for_status", "read"), "value.status_code"),  # a response of httpx
         (foreign("__attrs_attrs__"), "pass attrs.asdict(value)"),
     ],
     ids=lambda value: type(value).__name__,

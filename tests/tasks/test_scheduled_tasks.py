@@ -40,6 +40,18 @@ def test_a_scheduled_task_has_a_task_result_and_keeps_its_options(jobs):
     assert result.task.func is jobs.add.func
 
 
+@pytest.mark.parametrize("function", [schedules.run_now, schedules.next_times, schedules.pause])
+def test_a_task_in_place_of_a_schedules_name_is_rejected_with_advice(jobs, function):
+    schedule(every=3600, args=[1])(jobs.add)
+    with pytest.raises(TypeError, match="schedule's name"):
+        function(jobs.add)
+
+
+def test_a_schedule_that_is_named_after_a_number_is_found_by_that_number(jobs):
+    schedules.set("42", jobs.remind, every=3600, args=[42])
+    assert schedules.pause(42)
+
+
 def test_a_schedule_of_a_schedulable_task_can_be_set_at_run_time(jobs):
     row = schedules.set("ada", jobs.remind.using(priority=7), every=timedelta(hours=1), args=[1])
     first = row.options["deduplication_id"]
