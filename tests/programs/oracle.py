@@ -130,6 +130,7 @@ class Oracle:
         yield from self.check_order()
         yield from self.check_keys()
         yield from self.check_undos()
+        yield from self.check_group_calls()
         yield from self.check_once_tasks()
         yield from self.check_once_root()
         if self.facts.status == "SUCCESS":
@@ -199,6 +200,18 @@ class Oracle:
             yield Fault("a task is enqueued twice", path)
         if len({entry.value for entry in self.entries["draws", path]}) > 1:
             yield Fault("a recorded value changes", path)
+
+    def check_group_calls(self):
+        """A retry keeps a finished sync step that is a task of a TaskGroup by itself."""
+        if self.event not in RETRIES or any("crashes" in node for node in self.nodes.values()):
+            return
+        for each, node in self.nodes.items():
+            if node["kind"] != "group" or "is_direct" not in node or "slots" in node:
+                continue
+            for part, path in list_parts(node, each):
+                is_repeated = len(self.entries["takes effect", path]) > 1
+                if part["kind"] == "sync_step" and is_repeated and not self.may_repeat(path):
+                    yield Fault("a finished step of a group is repeated", path)
 
     def check_once_tasks(self):
         """A child with at_most_once starts again only if it has failed, and an operator has retried since."""

@@ -134,6 +134,7 @@ class Execution:
         self.journal = journal
         self.id = uuid4().hex[:8]
         self.tasks = {}  # as an ordered set
+        self.group_calls = {}  # the tasks that consist of one step, by label
         self.reactions = Counter()
         self.unread = []  # the nodes whose message is still in the mailbox, or on its way
 
@@ -142,6 +143,7 @@ class Execution:
         with self.watching("main"):
             self.note("has outcome", "main", await self.run(program))
             await self.join_tasks()
+            self.note_group_calls()
             for node in self.unread:
                 await self.call(get_label(node), arecv(get_label(node)))
             await self.call(LAST_TOPIC, arecv(LAST_TOPIC))
@@ -202,6 +204,23 @@ class Execution:
 
     def start_parts(self, node):
         return [self.start(part) for part in node["parts"]]
+
+    def start_calls(self, group, node):
+        """Pass steps straight to a TaskGroup, which lets a sync one keep its result when it is cancelled."""
+        tasks = {}
+        for function in (sync_step, atomic_step, async_step) if "call_ms" in node else ():
+            call = {"kind": function.__name__, "id": f"{node['id']}.direct", "ms": node["call_ms"]}
+            tasks[get_label(call)] = group.create_task(function.acall(self.journal, call))
+        self.group_calls |= tasks
+        return list(tasks.values())
+
+    def note_group_calls(self):
+        """Note how those steps have ended, even if a timeout or a cancellation has ended their group."""
+        for label, task in self.group_calls.items():
+            if task.cancelled():
+                self.note("is cancelled", label)
+            else:
+                self.note("returns", label, task.result())
 
     def track(self, task):
         if task is not self.root and task not in self.tasks:
@@ -285,6 +304,7 @@ class Execution:
     async def group(self, node):
         async with asyncio.TaskGroup() as group:
             tasks = [group.create_task(self.run(part)) for part in node["parts"]]
+            tasks += self.start_calls(group, node)
         return self.see(node, join(map(describe, tasks)))
 
     async def as_completed(self, node):
@@ -343,6 +363,7 @@ class Execution:
         with catching_member_errors():
             async with asyncio.TaskGroup() as group:
                 tasks = [group.create_task(self.run_or_fail(part, node)) for part in node["parts"]]
+                tasks += self.start_calls(group, node)
         return self.see(node, join(map(describe, tasks)))
 
     async def cancel(self, node):

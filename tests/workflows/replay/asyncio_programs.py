@@ -25,7 +25,7 @@ LEAVES = {*STEPS, *WAITS, "sleep", "progress"}
 WITH_ONE_PART = {*TIMEOUT_BLOCKS, "shield", "poll", "keyed"}
 # They don't simply pass on an exception from one of their parts, such as Suspended.
 ABSORBING = {"gather_outcomes", "lock", "queue", "loop_over_done", *CANCELLATIONS}
-FLAGS = ("fails", "catches", "cleanup_ms", "callback_ms", "timeout_ms", "is_late", "is_keyed")
+FLAGS = ("fails", "catches", "cleanup_ms", "callback_ms", "timeout_ms", "is_late", "is_keyed", "call_ms")
 
 
 class Family(NamedTuple):
@@ -119,8 +119,12 @@ class Generator:
                 return {"slots": choice((1, 1, 2)), "ms": timeout}
             case "pool":
                 return {"workers": choice((2, 3)), "is_keyed": chance(0.25)}
-            case "gather_outcomes" | "failing_group":
+            case "gather_outcomes":
                 return {"failing": choice((0, 1, 2))}
+            case "group":
+                return {"call_ms": chance(0.5) and timeout}
+            case "failing_group":
+                return {"failing": choice((0, 1, 2)), "call_ms": chance(0.5) and timeout}
             case "cancel":
                 return {"then": choice(("await", "wait", "go on"))}
             case "race":
