@@ -19,7 +19,8 @@ JOBS = """
     from asgiref.sync import sync_to_async
     from django.contrib.contenttypes.models import ContentType
     from django.db import connection, transaction
-    from django.db.models import Func, TextField
+    from django.db.models import Func, Q, TextField, Window
+    from django.db.models.functions import RowNumber
 
     from django_durable import step, workflow
     from django_durable.tasks import task
@@ -52,6 +53,24 @@ JOBS = """
     @task
     def between_queries():
         work("between_queries")
+
+    @task
+    def after_other_queries():
+        rows = ContentType.objects.order_by()
+        list(rows.union(rows))
+        list(rows.annotate(number=Window(RowNumber())).filter(number=1))
+        Q(name="ada").check({"name": "ada"})
+        connection.is_usable()  # as with CONN_HEALTH_CHECKS
+        work("after_other_queries")
+
+    @workflow
+    def do_nothing():
+        pass
+
+    @task
+    def after_enqueue():
+        do_nothing.enqueue()
+        work("after_enqueue")
 
     @task(at_most_once=True)
     def at_most_once():
@@ -109,7 +128,15 @@ JOBS = """
             ContentType.objects.count()
         write("in_slow_query")
 """
-STATELESS = ["between_queries", "at_most_once", "isolated", "awaited", "in_later_step"]
+STATELESS = [
+    "between_queries",
+    "after_other_queries",
+    "after_enqueue",
+    "at_most_once",
+    "isolated",
+    "awaited",
+    "in_later_step",
+]
 STATEFUL = ["after_set", "after_function", "after_callproc", "in_iterator", "in_transaction", "in_slow_query"]
 END_SLOW_QUERY = """
     SELECT pg_terminate_backend(pid) FROM pg_stat_activity
@@ -136,9 +163,9 @@ def test_only_jobs_that_may_have_lost_state_to_an_idle_timeout_start_again(
     if route == "pgbouncer":
         project.environment["DATABASE_URL"] = start_pgbouncer(pool_mode="session", default_pool_size=40).url()
     elif route == "pool":
-        project.write("settings.py", "DATABASES['default']['OPTIONS'] = {'pool': {'max_size': 30}}")
+        project.write("settings.py", "DATABASES['default']['OPTIONS'] = {'pool': {'max_size': 36}}")
 
-    worker = project.worker("--slots=11")
+    worker = project.worker("--slots=14")
     worker.until(lambda: postgres.query(END_SLOW_QUERY))
     worker.until(lambda: not postgres.query("SELECT FROM durable_workflow_status WHERE completed_at IS NULL"))
 
