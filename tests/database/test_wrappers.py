@@ -39,7 +39,7 @@ def adding(template, skipped):
 
 
 def add_parameter(execute, sql, params, many, context):
-    return execute(f"{sql} /* %s */", [*(params or ()), 7], many, context)
+    return execute(f"{sql} /* %s */", (params or ()) + (7,), many, context)
 
 
 WRAPPERS = {
@@ -103,7 +103,7 @@ def test_a_custom_backends_cursor_may_add_statements_too(monkeypatch, template, 
         use_main_api(transaction.atomic)
 
 
-def test_a_wrapper_gets_a_list_of_parameters_with_server_side_binding_too(monkeypatch):
+def test_a_wrapper_gets_a_sequence_of_parameters_with_server_side_binding_too(monkeypatch):
     def copy_parameters(execute, sql, params, many, context):
         return execute(sql, params and list(params), many, context)
 
