@@ -48,10 +48,10 @@ def test_the_secret_fields_of_a_form_are_masked(fail):
 @with_each_library
 def test_the_secret_fields_of_json_are_masked_at_any_depth_and_it_can_still_be_parsed(fail):
     rest = {"name": 'Zoë "a&token=b"', "max_tokens": 7, "key": "k"}
-    sent = {"users": [{"Password": 'p"\\'}], "API key": "é", "files": [f"{URL}?a=1&token=t"], **rest}
+    sent = {"users": [{"Password": 'p"\\'}], "$api key": "é", "files": [f"{URL}?a=1&token=t"], **rest}
     assert json.loads(read_body(store(fail(json=sent)))) == {
         "users": [{"Password": MASK}],
-        "API key": MASK,
+        "$api key": MASK,
         "files": [f"{URL}?a=1&token={MASK}"],
         **rest,
     }
@@ -88,7 +88,7 @@ def test_headers_that_hold_a_key_are_masked_except_for_the_idempotency_key(fail)
 
 
 def test_the_keys_of_ordinary_data_are_not_taken_for_headers():
-    details = {"object-key": "a", "cache_key": "b", "Ocp-Apim-Subscription-Key": "c"}
+    details = {"object-key": "a", "missing": ["license-key", "email"], "Ocp-Apim-Subscription-Key": "c"}
     assert store(ValueError(details)).args == (details | {"Ocp-Apim-Subscription-Key": MASK},)
 
 
