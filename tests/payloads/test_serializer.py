@@ -129,7 +129,7 @@ class Basket(list):  # type: ignore[type-arg]
         (sys.version_info, "pass tuple(value)"),
         (type("Day", (datetime,), {})(2026, 1, 1), "plain date or datetime"),
         ((number for number in [1]), "read only once"),
-        (io.BytesIO(), "pass its name or its content"),
+        (io.BytesIO(), "pass its name"),
         (memoryview(b"a"), "pass bytes(value)"),
         (range(3), "list(value)"),
         (len, "pass a name"),

@@ -98,7 +98,7 @@ def log_in():
 
 
 @workflow
-def read_failed_request():
+def read_request_body():
     try:
         log_in()
     except requests.ConnectionError as error:
@@ -108,6 +108,6 @@ def read_failed_request():
 
 
 def test_a_workflow_sees_the_same_masked_body_before_and_after_a_replay(db):
-    run = read_failed_request.enqueue()
+    run = read_request_body.enqueue()
     advance(4000)
     assert [json.loads(body) for body in run.result()] == [{"user": "ada", "password": MASK}] * 2
