@@ -13,7 +13,9 @@ from contextlib import closing
 from datetime import datetime, timedelta, tzinfo
 from decimal import Decimal
 
+import httpx2
 import pytest
+import requests
 from django.http import HttpRequest, HttpResponse, QueryDict
 from hypothesis import example, given, settings
 
@@ -129,7 +131,7 @@ class Basket(list):  # type: ignore[type-arg]
         (sys.version_info, "pass tuple(value)"),
         (type("Day", (datetime,), {})(2026, 1, 1), "plain date or datetime"),
         ((number for number in [1]), "read only once"),
-        (io.BytesIO(), "pass its name"),
+        (io.BytesIO(), "save a file to a storage, and pass its name"),
         (memoryview(b"a"), "pass bytes(value)"),
         (range(3), "list(value)"),
         (len, "pass a name"),
@@ -143,8 +145,8 @@ class Basket(list):  # type: ignore[type-arg]
         (foreign("__array__", "tolist", "tobytes", "__iter__"), "pass value.tolist()"),
         (foreign("__array__", "to_dict", "__iter__"), "pass value.to_dict()"),
         (foreign("model_dump", "__iter__"), "pass value.model_dump()"),
-        (foreign("raise_for_status", "__iter__"), "value.status_code"),  # a response of requests
-        (foreign("raise_for_status", "read"), "value.status_code"),  # a response of httpx
+        (requests.Response(), "value.status_code"),
+        (httpx2.Response(200), "value.status_code"),
         (foreign("__attrs_attrs__"), "pass attrs.asdict(value)"),
     ],
     ids=lambda value: type(value).__name__,
