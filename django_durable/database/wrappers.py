@@ -1,4 +1,4 @@
-"""Tells the project's `connection.execute_wrapper()` functions and queries from the package's own.
+"""Distinguishes the project's `connection.execute_wrapper()` functions and queries from the package's own.
 
 The package's queries are hidden from the wrappers that are installed by the hooks in DURABLE["CONTEXT"].
 """
