@@ -106,6 +106,7 @@ def _bare(text: str) -> str:
     )
 
 
+@pytest.mark.slow
 def test_sql_appears_only_in_the_folders_meant_for_it():
     assert misplaced_sql(ROOT) == []
 

@@ -329,12 +329,14 @@ def test_a_huge_message_is_truncated_in_the_middle_and_the_error_keeps_its_type(
     assert type(restore(text)) is ValueError
 
 
+@pytest.mark.slow
 def test_an_oversized_exception_argument_is_truncated_and_named_in_a_note():
     back = again(ValueError(["a" * 10**8]))
     assert (type(back), len(back.args[0][0]) < TRACEBACK + 100) == (ValueError, True)
     assert "part of args[0] (list)" in back.__notes__[0]
 
 
+@pytest.mark.slow
 def test_an_oversized_exception_attribute_is_reported_even_if_a_small_one_follows_it():
     error = ValueError()
     error.large, error.small = [str(number) * 10**6 for number in range(200)], 1

@@ -160,6 +160,7 @@ def test_the_arbitrary_json_of_an_imported_run_does_not_break_recovery(junk):
 
 
 @pytest.mark.parametrize("state", ["queued", "running", "delayed", "on a dead worker"])
+@pytest.mark.slow
 def test_a_suspect_is_named_until_it_has_succeeded(admin_client, state):
     ahead = echo.using(priority=5).enqueue(0)
     run = echo.enqueue(1)

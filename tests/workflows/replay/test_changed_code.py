@@ -46,6 +46,7 @@ def test_a_step_that_differs_from_the_history_fails_the_run_with_both_step_names
 
 @pytest.mark.parametrize("is_async", [False, True])
 @pytest.mark.parametrize("wait", ["recv", "get_event", "result", "wait_first"])
+@pytest.mark.slow
 def test_a_step_added_before_a_wait_with_a_timeout_does_not_execute(db, wait, is_async):
     hits = []
     is_deployed = False

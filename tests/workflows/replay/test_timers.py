@@ -371,6 +371,7 @@ class TestSuspensions:
         assert control.replay(run).fits
 
     @pytest.mark.parametrize("again", ["retry", "rewind", "fork"])
+    @pytest.mark.slow
     def test_the_timer_starts_afresh_when_the_wait_is_repeated(self, wait, again):
         run = enqueue_limited(wait)
         shift(HOUR)
