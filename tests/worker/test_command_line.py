@@ -411,3 +411,4 @@ def test_run_queues_accepts_timedelta_options_and_logs_its_slot_count(capsys):
     run.refresh_from_db()
     assert run.status == Status.SUCCESS
     assert "with 1 slot and" in "".join(capsys.readouterr())
+    assert sys.getswitchinterval() == pytest.approx(0.005)  # The process belongs to the caller.

@@ -63,6 +63,11 @@ def wander_off():
     os.chdir(tempfile.mkdtemp(dir=os.path.dirname(__file__)))
     os.rmdir(os.getcwd())
 """
+SWITCH_INTERVAL = """
+@workflow(name="interval")
+def interval():
+    print(f"switches after {sys.getswitchinterval():g} s")
+"""
 CALL_COMMAND = "from django.core.management import call_command; call_command('run_queues', '--burst', {})"
 
 
@@ -421,6 +426,19 @@ def test_a_preloaded_worker_writes_a_queued_log_whose_listener_starts_with_the_p
     log = project.folder / "queue.log"
     assert worker.until(lambda: log.exists() and log.read_text()) == "declined\n"
     assert "QueueListener" not in worker.output
+
+
+@pytest.mark.parametrize(
+    ("setting", "option", "interval"),
+    [("", "--preload", 0.001), ("import sys; sys.setswitchinterval(0.02)", "--processes=1", 0.02)],
+)
+def test_a_worker_shortens_the_switch_interval_unless_the_project_has_changed_it(
+    project, server, setting, option, interval
+):
+    project.write("settings.py", setting)
+    project.write("app/workflows.py", SWITCH_INTERVAL)
+    server.query("SELECT durable_enqueue('interval')")
+    assert f"switches after {interval} s" in project.manage("run_queues", "--burst", option)
 
 
 def test_a_worker_needs_no_hash_function_that_a_host_in_fips_mode_refuses(project, enqueue):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import gc
+import sys
 
 import pytest
 from django.core.exceptions import ImproperlyConfigured
@@ -108,8 +109,13 @@ def test_invalid_options_keep_the_application_from_loading(options, error, word)
         with_worker(None, **options)
 
 
-def test_a_background_worker_does_not_freeze_the_garbage_collector():
-    frozen, worker = gc.get_freeze_count(), BackgroundWorker(slots=1)
+def test_a_background_worker_does_not_tune_the_interpreter():
+    Queue.objects.get_or_create(name="default")
+    frozen, interval, worker = gc.get_freeze_count(), sys.getswitchinterval(), BackgroundWorker(slots=1)
     worker.start()
-    worker.stop()
+    try:
+        echo.enqueue("here").result(timeout=30)
+        assert sys.getswitchinterval() == interval
+    finally:
+        worker.stop()
     assert gc.get_freeze_count() <= frozen
