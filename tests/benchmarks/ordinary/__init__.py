@@ -2,7 +2,7 @@
 
 In each round, each side gets a new database and one worker process. The jobs are enqueued one by one before
 the worker starts. Time runs from the first job to the last, by the database's clock. The loop calls the same
-function without a queue, and its "enqueue" is an ORM insert.
+function without a queue, and its "enqueue" is an ORM insert. The worker's output goes to a file.
 
 With `--one-core`, `taskset` confines each worker to one core, so that its threads share that core's caches.
 
@@ -15,6 +15,7 @@ import json
 import os
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -69,6 +70,8 @@ def _get_version(name: str) -> str:
 
 def _measure(name: str, jobs: int, one_core: bool) -> dict[str, float]:
     """Run one round of one side, and return its jobs and its enqueues per second."""
+    if SIDES[name].computes:
+        jobs = max(jobs // 5, 2)  # They take several times as long.
     server = {key: connection.settings_dict[key] for key in ("ENGINE", "HOST", "PORT", "USER")}
     environment = os.environ | {
         "BENCH_DATABASE": json.dumps(server | {"NAME": DATABASE}),
@@ -76,20 +79,22 @@ def _measure(name: str, jobs: int, one_core: bool) -> dict[str, float]:
         "DJANGO_SETTINGS_MODULE": "tests.benchmarks.ordinary.settings",
     }
     manage = [sys.executable, "-m", "django"]
-    with _new_database() as database:
+    with _new_database() as database, tempfile.TemporaryFile("w+") as log:
         enqueues = float(subprocess.check_output([*manage, "enqueue_orders", str(jobs)], env=environment))
         database.execute("VACUUM ANALYZE")
         command = [*manage, *SIDES[name].worker.split()]
         if one_core:
             command = ["taskset", "-c", str(min(os.sched_getaffinity(0))), *command]
-        with subprocess.Popen(command, env=environment, stdout=subprocess.DEVNULL) as worker:
+        with subprocess.Popen(command, env=environment, stdout=log, stderr=log) as worker:
             try:
                 _wait_for_jobs(database, worker, jobs)
             finally:
                 worker.terminate()
         each_ran_once, duration = database.execute(SUMMARIZE).fetchone()
-    if not each_ran_once:
-        raise SystemExit(f"The side {name!r} did not run each job exactly once.")
+        log.seek(0)
+        output = log.read()
+    if not each_ran_once or "Traceback" in output:
+        raise SystemExit(f"{output[-5000:]}\nThe side {name!r} failed, or did not run each job exactly once.")
     return {"jobs": (jobs - 1) / duration.total_seconds(), "enqueues": enqueues}
 
 
