@@ -10,6 +10,7 @@ from xdist.scheduler import LoadScopeScheduling
 
 PLANS = re.compile(r"test_plans\.py::.*\[(wheel|system)-")  # a server is loaded once, whatever it is asked
 LONG = {  # files whose single tests take longest: none of them is begun while the others have no more to do
+    "test_celery_libraries.py",
     "test_claim_limits.py",
     "test_count_from_oldest.py",
     "test_cursors.py",
@@ -18,7 +19,11 @@ LONG = {  # files whose single tests take longest: none of them is begun while t
     "test_graceful_restarts.py",
     "test_kill_matrix.py",
     "test_example_project.py",
+    "test_lost_machines.py",
     "test_production.py",
+    "test_programs.py",
+    "test_quickstart.py",
+    "test_released_schemas.py",
 }
 SHARED_SETUP = {  # files with an expensive module fixture, which each process would otherwise set up again
     "tests/admin/test_sqlite.py",
