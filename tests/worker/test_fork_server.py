@@ -430,7 +430,7 @@ def test_a_preloaded_worker_writes_a_queued_log_whose_listener_starts_with_the_p
 
 @pytest.mark.parametrize(
     ("setting", "option", "interval"),
-    [("", "--preload", 0.001), ("import sys; sys.setswitchinterval(0.02)", "--processes=1", 0.02)],
+    [("", "--preload", 0.002), ("import sys; sys.setswitchinterval(0.02)", "--processes=1", 0.02)],
 )
 def test_a_worker_shortens_the_switch_interval_unless_the_project_has_changed_it(
     project, server, setting, option, interval
