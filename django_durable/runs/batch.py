@@ -14,7 +14,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from datetime import timedelta
 from functools import partial
-from typing import Any
+from typing import Any, cast
 
 from django_durable.core.run import (
     Cancelled,
@@ -304,11 +304,13 @@ class MixedBatch(Batch):
             self.ready[None] += len(rows)
 
         if outcomes:
+            endings = cast("list[Ending]", [receipt.write for receipt, _ in outcomes])
             params = {
                 "ids": text_array([receipt.fence.workflow_id for receipt, _ in outcomes]),
                 "statuses": text_array([STATUSES[type(outcome)] for _, outcome in outcomes]),
                 "outputs": text_array([getattr(outcome, "output", None) for _, outcome in outcomes]),
                 "errors": text_array([getattr(outcome, "error", None) for _, outcome in outcomes]),
+                "seconds": plain_array([ending.seconds for ending in endings]),
             }
             self._add("update_outcomes", params, read)
 
@@ -350,6 +352,7 @@ class MixedBatch(Batch):
                 "may_begin_again": outcome.may_begin_again,
                 "unstarted": [receipt.fence.workflow_id] if outcome.is_unstarted else [],
                 "error": outcome.error,
+                "seconds": cast(Ending, receipt.write).seconds,
             }
             self._add("update_retry_later", params, partial(read, receipt))
 

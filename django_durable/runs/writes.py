@@ -102,6 +102,7 @@ class Ending(NamedTuple):
     # The number of the call that is waiting. If that call already has a stored result, the wait is over. This
     # happens if an earlier try received the awaited message, but the database's response was lost.
     step: int | None = None
+    seconds: float | None = None  # how long the run has executed, which determines its stored start
 
     @property
     def size(self) -> int:

@@ -89,17 +89,18 @@ class Execution:
         self.run = run
         self.fence = run.fence
         self.history = history  # None unless it was read together with the claim
+        self.claimed_at = time.monotonic()
         self.due = None  # the run's deadline on this process's monotonic clock
         if run.deadline_us is not None:
-            self.due = time.monotonic() + (run.deadline_us - run.started_us) / 1_000_000
+            self.due = self.claimed_at + (run.deadline_us - run.started_us) / 1_000_000
         self.started_at: float | None = None  # on the monotonic clock; None if it isn't running
+        self.seconds = 0.0  # how long it has executed, once it has ended
         self.context: WorkflowContext | None = None  # that of the latest call of the workflow function
         self.is_in_body = False
         self.is_stopped = False
         self._is_cancelled = False
         self._has_crashed = False
         self._task: asyncio.Task[Any] | None = None
-        self._seconds = 0.0
         self._sentry_scope: Any = None
         self._on_written = on_written
 
@@ -163,10 +164,11 @@ class Execution:
 
     def end(self, crash: BaseException | None = None) -> None:
         """Record how long the run executed, and report `crash` if an unexpected exception ended it."""
+        set_up = self.activity.set_up_seconds
         self.context = None
         self.is_in_body = False
         if self.started_at is not None:
-            self._seconds = time.monotonic() - self.started_at
+            self.seconds = time.monotonic() - self.started_at - set_up
             self.started_at = None
         if crash is not None:
             self._has_crashed = True
@@ -190,7 +192,7 @@ class Execution:
 
     def _report(self, outcome: Outcome | None, error: BaseException | None = None) -> None:
         facts = {"workflow": self.run.name, "id": self.run.id, "queue": self.run.queue, "outcome": outcome}
-        report(Span("workflow", facts, self._seconds, error))
+        report(Span("workflow", facts, self.seconds, error))
 
     def _cancel(self) -> None:
         """Cancel the workflow function's task. Call this only on its loop."""
@@ -270,6 +272,9 @@ class Runner:
         """
         execution.started_at = time.monotonic()
         run = execution.run
+        if self.host.in_worker:  # A busy worker claims runs before it has slots for them.
+            waited_us = int((execution.started_at - execution.claimed_at) * 1_000_000)
+            execution.run = run._replace(started_us=run.started_us + waited_us)
         previous = self._executions.get(run.id) if run.crashes else None
         if previous is not None and previous.started_at is not None:
             # This worker was presumed dead, perhaps while its machine slept, but is still executing the run.
@@ -360,7 +365,7 @@ class Runner:
         """
         execution.end()
         execution.outcome = outcome
-        ending = Ending(execution.fence, outcome)
+        ending = Ending(execution.fence, outcome, seconds=execution.seconds)
         task = find_task(execution.run.name) if isinstance(outcome, FINAL) else None
         written: Future[bool] | None = None
         if _is_stored(outcome):

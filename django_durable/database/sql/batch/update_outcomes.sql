@@ -1,19 +1,19 @@
 -- Write the final outcomes of a batch.
---   indexes    durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey
 --   planner    no sorts, long-lived
 --   locks      nothing new
 --   returns    one row if any of the runs may have follow-ups
 WITH ended AS MATERIALIZED (
     SELECT given.*, owned.address
     FROM unnest(
-        %(ids)s::text[], %(statuses)s::text[], %(outputs)s::text[], %(errors)s::text[]
-    ) AS given (id, status, output, error)
+        %(ids)s::text[], %(statuses)s::text[], %(outputs)s::text[], %(errors)s::text[], %(seconds)s::float8[]
+    ) AS given (id, status, output, error, seconds)
     CROSS JOIN LATERAL (SELECT w.ctid AS address {{run_by_id given.id}} LIMIT 1) AS owned
     WHERE given.id <> ALL({{skipped}})
 ), written AS (
     UPDATE durable_workflow_status AS w
     SET status = ended.status, output = ended.output, error = ended.error,
-        completed_at = clock_timestamp(), updated_at = clock_timestamp(),
+        started_at = {{start_of_code ended.seconds}}, completed_at = clock_timestamp(), updated_at = clock_timestamp(),
         attempt = w.attempt + (ended.status = 'ERROR')::int, claim_seq = NULL, deduplication_id = NULL,
         {{unclaimed_columns}}
     FROM ended

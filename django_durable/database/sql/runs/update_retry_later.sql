@@ -1,6 +1,6 @@
 -- Delay a run for a retry or a snooze, or because this worker lacks its code. The claim token must match.
 -- A run whose body began has started in time, so its expires_at is cleared. A run that did not begin keeps it.
---   indexes    durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      the row
 --   returns    the id; nothing if the run was superseded
 UPDATE durable_workflow_status AS w
@@ -11,5 +11,6 @@ SET status = 'DELAYED', delay_until = clock_timestamp() + %(delay)s::interval, u
     expires_at = CASE WHEN w.id = ANY(%(unstarted)s::text[]) THEN w.expires_at END,
     headers = CASE WHEN %(may_begin_again)s THEN w.headers - 'begun' ELSE w.headers END,
     {{unclaimed_columns}}, {{restored_if_unstarted}}
+FROM (VALUES (%(seconds)s::float8)) AS execution (seconds)
 WHERE w.id = %(id)s AND w.claim_token = %(token)s AND w.id <> ALL({{skipped}})
 RETURNING w.id
