@@ -25,7 +25,7 @@ from django.utils.timezone import get_current_timezone, is_aware, localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable.core.durations import in_whole_units, in_words, looks_like_duration, read
+from django_durable.core.durations import in_brief, in_whole_units, in_words, looks_like_duration, read
 from django_durable.core.states import FINAL, PARKED, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
@@ -55,18 +55,7 @@ LIMITS = frozenset(
 
 
 def length(span: timedelta | None) -> str:
-    """Format a duration in its two largest units.
-
-    A duration under a minute is shown in milliseconds or fractional seconds, and a negative one as zero.
-    """
-    if span is None:
-        return NOTHING
-    seconds = max(span.total_seconds(), 0.0)
-    if seconds < 1:
-        return f"{seconds * 1000:.0f} ms"
-    if seconds < 60:
-        return f"{seconds:.1f} s"
-    return in_whole_units(span, most=2)
+    return NOTHING if span is None else in_brief(span)
 
 
 class TimeFormat:

@@ -84,6 +84,19 @@ def in_whole_units(duration: timedelta, most: int | None = None) -> str:
     return in_words(duration - duration % smallest)
 
 
+def in_brief(duration: timedelta) -> str:
+    """Format a duration in its two largest units.
+
+    A duration under a minute is shown in milliseconds or fractional seconds, and a negative one as zero.
+    """
+    seconds = max(duration.total_seconds(), 0.0)
+    if seconds < 1:
+        return f"{seconds * 1000:.0f} ms"
+    if seconds < 60:
+        return f"{seconds:.1f} s"
+    return in_whole_units(duration, most=2)
+
+
 def in_seconds(value: object) -> Any:
     """Convert a timedelta to seconds. Return any other value unchanged."""
     return value.total_seconds() if isinstance(value, timedelta) else value

@@ -107,6 +107,7 @@ PAGES = {
     "front_ms": ["/admin/durable/", "/admin/durable/?failures=day", "/admin/durable/?failures=week"],
     "list_ms": [LIST, f"{LIST}?p=2"],
     "page_ms": [f"{LIST}run-000000007/change/", f"{LIST}run-000000009/change/"],
+    "trends_ms": [f"{LIST}trends/?period={period}" for period in ("hour", "day", "week")],
     "panel_ms": ["/admin/testapp/order/1/change/", "/admin/testapp/order/2/change/"],
     "filter_ms": [
         f"{LIST}?{filters}"

@@ -82,6 +82,15 @@ def flaky(self, failures):
     return self.request.retries
 
 
+@app.task(name="timed", bind=True)
+def timed(self, seconds, retries=0):
+    began = time.time()
+    time.sleep(seconds)
+    calls.append((began, time.time()))
+    if self.request.retries < retries:
+        raise self.retry(countdown=1)
+
+
 @app.task(name="count_down", bind=True, max_retries=None)
 def count_down(self, left, **options):
     with transaction.atomic():

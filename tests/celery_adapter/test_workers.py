@@ -17,14 +17,17 @@ from django_durable import retrieve
 from django_durable.models import Executor
 from tests.celery_adapter.project import (
     add,
+    calls,
     die_once,
     echo,
     flaky,
     nap,
     ping_own_worker,
     return_in_outage,
+    timed,
     total,
 )
+from tests.support.commands import read_trends
 from tests.support.waiting import LONGEST, until
 from tests.support.workers import _environment
 
@@ -42,6 +45,19 @@ def test_concurrent_tasks_in_one_process_log_a_warning_unless_a_pool_is_configur
     call_command("run_queues", "--burst", f"--slots={slots}")
     assert [each.get(LONGEST) for each in results] == [True, True]  # worker_process_init was sent
     assert ("CELERY_WORKER_POOL = 'prefork'" in caplog.text) == warns
+
+
+@pytest.mark.parametrize(("tasks", "seconds", "retries"), [(200, 0.02, 0), (1, 0.3, 1)])
+def test_the_trends_count_the_attempts_of_tasks_but_not_their_waits(app, tasks, seconds, retries):
+    app.conf.update(worker_pool="threads")
+    results = [timed.delay(seconds, retries) for _ in range(tasks)]
+    until(lambda: call_command("run_queues", "--burst") or all(each.ready() for each in results))
+    (row,) = read_trends()["jobs"]
+    worked = sum(end - begin for begin, end in calls)
+    assert row["current"]["runs"] == row["current"]["working_runs"] == row["current"]["wait_runs"] == tasks
+    # An attempt includes Celery's own work, and its queries.
+    assert worked <= row["current"]["working_total"] < worked + tasks * (0.9 if retries else 0.25)
+    assert (row["kept_for"], row["previous"]["runs"]) == (24 * 60 * 60, None)
 
 
 def test_a_worker_enforces_time_limits_and_terminates_revoked_tasks(start):

@@ -244,6 +244,7 @@ def test_no_page_is_wider_than_the_screen(hands, width):
         "audit-1/change/",
         "order-4711/again/",
         "ask/retry/?status=ERROR",
+        "trends/?period=week",
     )
     pages = (
         "queue/default/change/",

@@ -1,0 +1,250 @@
+"""The tab "Trends" and `durable_workflows trends`, on stored runs with known times."""
+
+from __future__ import annotations
+
+import re
+from contextlib import closing
+from datetime import UTC, datetime, timedelta
+from html import unescape
+
+import pytest
+from django.contrib.auth.models import Permission, User
+from django.core.management import CommandError
+from django.db import connection
+from django.urls import reverse
+
+from django_durable import Status, workflow
+from django_durable.admin.runs import trends as trends_page
+from django_durable.runs import trends as trends_module
+from tests.factories import StepFactory, WorkflowFactory
+from tests.support.commands import read_trends, trends
+from tests.support.reads import record_reads
+
+pytestmark = pytest.mark.django_db
+
+HOUR = 60 * 60
+PAGE = "/admin/durable/workflowstatus/trends/"
+MANY = """
+INSERT INTO durable_workflow_status (
+    id, name, schedule_name, status, queue, priority, attempt, max_attempts, claims, created_at, updated_at,
+    started_at, completed_at, input, serialization, attributes, headers, awaited
+)
+SELECT %(name)s || n, %(name)s, %(schedule)s, 'SUCCESS', 'default', 0, 0, 1, 0, at - interval '3 s', at,
+    at - interval '1 s', at, '[]', 'json', '{}', '{}', false
+FROM generate_series(1, %(count)s) AS n, LATERAL (SELECT now() - n * interval '10 ms' AS at) AS of_row
+"""
+
+
+def finished(name="shop.job", *, ago=60, work=1, wait=2, **columns):
+    end = datetime.now(UTC) - timedelta(seconds=ago)
+    start = end - timedelta(seconds=work)
+    times = {"created_at": start - timedelta(seconds=wait), "started_at": start, "completed_at": end}
+    attempt = int(columns.get("status") == Status.ERROR)
+    return WorkflowFactory(name=name, attempt=attempt, **times, **columns)
+
+
+def insert_many(name, count, schedule=None):
+    with connection.cursor() as cursor:
+        cursor.execute(MANY, {"name": name, "count": count, "schedule": schedule})
+
+
+def get_jobs(*arguments):
+    return {row["name"]: row for row in read_trends(*arguments)["jobs"]}
+
+
+def get_links(client, name):
+    """Return the addresses that the cells of a job's row link to, by column."""
+    html = client.get(PAGE).text
+    row = next(row for row in html.split("<tr>") if f"name={name}&" in row)
+    cells = re.findall(r'<td data-label="([^"]+)">\s*<a href="([^"]+)"', row)
+    return {label: unescape(address) for label, address in cells}
+
+
+def test_each_period_has_the_figures_of_the_runs_that_finished_in_it():
+    runs = [finished(work=seconds, wait=10 * seconds) for seconds in range(1, 21)]
+    finished(ago=25 * HOUR, work=7, status=Status.ERROR)
+    finished(ago=49 * HOUR)
+    finished("shop.nightly", work=2 * HOUR, queue="reports")
+    WorkflowFactory(name="shop.unfinished", status=Status.ENQUEUED)
+    report = read_trends()
+    assert [row["name"] for row in report["jobs"]] == ["shop.nightly", "shop.job"]
+    assert [row["name"] for row in report["queues"]] == ["reports", "default"]
+    assert report["jobs"][1]["current"] == {
+        "runs": 20,
+        "is_complete": True,
+        "failure_share": 0,
+        "failed_status": None,
+        "slowest": runs[-1].id,
+        "working_runs": 20,
+        "working_total": 210,
+        "working_median": 10,
+        "working_p95": 19,
+        "working_is_upper_bound": False,
+        "wait_runs": 20,
+        "wait_median": 100,
+        "wait_p95": 190,
+    }
+    before = report["jobs"][1]["previous"]
+    assert (before["runs"], before["failure_share"], before["working_total"]) == (1, 1, 7)
+    assert get_jobs("--period=hour")["shop.job"]["previous"]["runs"] == 0
+    assert get_jobs("--period=week")["shop.job"]["current"]["runs"] == 22
+
+
+def test_timeouts_and_quarantines_are_failures_but_cancellations_are_not():
+    finished(status=Status.CANCELLED, deadline=datetime.now(UTC) - timedelta(hours=1))
+    finished(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
+    finished(status=Status.CANCELLED)
+    finished()
+    figures = get_jobs()["shop.job"]["current"]
+    assert (figures["runs"], figures["failure_share"], figures["working_runs"]) == (4, 0.5, 1)
+    assert "1.0 s+" in trends()
+    assert "25%" in trends()
+
+
+def test_steps_that_overlap_count_once():
+    run = finished(work=100)
+    for begin, end in [(0, 10), (5, 20), (50, 51)]:
+        times = [run.started_at + timedelta(seconds=each) for each in (begin, end)]
+        StepFactory(workflow=run, started_at=times[0], completed_at=times[1])
+    assert get_jobs()["shop.job"]["current"]["working_total"] == 21
+
+
+def test_the_work_of_a_short_task_that_starts_with_a_step_is_an_estimate():
+    run = finished(work=0.03, headers={"task": {}})
+    StepFactory(workflow=run, started_at=run.started_at, completed_at=run.started_at)
+    assert get_jobs()["shop.job"]["current"]["working_is_upper_bound"]
+    assert "≈ 30 ms" in trends()
+
+
+@pytest.mark.parametrize("by", ["keep", "retention"])
+def test_failures_that_outlive_the_successes_do_not_pass_for_all_runs(settings, by):
+    workflow(name="shop.job", keep=timedelta(hours=1) if by == "keep" else None)(lambda: None)
+    settings.DURABLE = {"RETENTION": {"SUCCESS": HOUR} if by == "retention" else {}}
+    headers = {"keep": HOUR} if by == "keep" else {}
+    finished(headers=headers)
+    for hours in (2, 30):
+        finished(ago=hours * HOUR, status=Status.ERROR, headers=headers)
+    report = read_trends()
+    (row,) = report["jobs"]
+    assert HOUR in (report["retention"], report["keep"].get("shop.job"))
+    assert (row["kept_for"], row["current"]["runs"], row["current"]["failure_share"]) == (HOUR, 1, 0)
+    assert (row["current"]["is_complete"], row["previous"]["failure_share"]) == (False, None)
+    assert "1+" in trends()
+
+
+def test_a_sample_is_marked_and_includes_scheduled_runs_but_gives_no_figures_for_rare_jobs():
+    insert_many("shop.busy", 3000)
+    insert_many("shop.minutely", 300, schedule="minutely")
+    insert_many("shop.rare", 10)
+    insert_many("shop.nightly", 3)  # Someone has also started it by hand.
+    for ago in (60, 25 * HOUR):
+        finished("shop.nightly", ago=ago, work=5 * HOUR, schedule_name="nightly")
+    report, jobs = read_trends("--sample=500"), get_jobs("--sample=500")
+    assert (report["current"]["one_in"], report["previous"]["one_in"]) == (7, 1)
+    assert jobs["shop.busy"]["current"]["runs"] == pytest.approx(3000, rel=0.3)
+    assert jobs["shop.busy"]["current"]["working_total"] == jobs["shop.busy"]["current"]["runs"]
+    assert jobs["shop.minutely"]["current"]["runs"] == 300
+    assert "shop.rare" not in jobs or jobs["shop.rare"]["current"]["runs"] is None
+    assert next(iter(jobs)) == "shop.nightly"
+    for period in ("current", "previous"):
+        assert jobs["shop.nightly"][period]["working_total"] == 5 * HOUR
+    assert get_jobs("--sample=500", "--period=hour")["shop.nightly"]["current"]["runs"] == 1
+    assert report["queues"][0]["current"]["runs"] == pytest.approx(3314, rel=0.3)
+    assert "≈ 5 h" in trends("--sample=500")
+    assert "rare jobs" in trends("--sample=500")
+
+
+def test_only_the_busiest_schedules_are_sampled_if_there_are_too_many_scheduled_runs(monkeypatch):
+    monkeypatch.setattr(trends_module, "SAMPLE", 500)
+    insert_many("shop.poll", 4000, schedule="poll")
+    insert_many("shop.hourly", 24, schedule="hourly")
+    jobs = get_jobs("--sample=500")
+    assert jobs["shop.hourly"]["current"]["runs"] == 24
+    assert jobs["shop.poll"]["current"]["runs"] == pytest.approx(4000, rel=0.3)
+    assert jobs["shop.poll"]["current"]["runs"] % 9 == 0  # Each run that was read stands for nine.
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("new_tables")
+def test_the_sample_is_chosen_through_indexes():
+    insert_many("shop.busy", 20_000)
+    finished(schedule_name="nightly")
+    with connection.cursor() as cursor:
+        cursor.execute("ANALYZE durable_workflow_status")
+    with record_reads() as reads:
+        read_trends("--sample=200")
+    assert {name for rows, name, _ in reads if rows > 1000} == {"durable_settled"}
+    assert read_trends()["current"]["one_in"] == 5
+
+
+def test_the_command_handles_an_empty_table_and_rejects_an_empty_sample():
+    assert read_trends()["jobs"] == []
+    assert "No runs" in trends()
+    with pytest.raises(CommandError, match="--sample"):
+        trends("--sample=0")
+
+
+def test_figures_link_to_their_runs(admin_client):
+    slowest = finished(work=9, id="a/b?c")
+    failed = finished(status=Status.ERROR)
+    finished(ago=25 * HOUR)
+    finished("shop.other")
+    links = get_links(admin_client, "shop.job")
+
+    def list_runs(column):
+        return {run.id for run in admin_client.get(links[column]).context["cl"].result_list}
+
+    assert list_runs("Runs") == {slowest.id, failed.id}
+    assert list_runs("Failed") == {failed.id}
+    assert admin_client.get(links["p95 work"]).context["original"].id == slowest.id
+
+
+@pytest.mark.parametrize(
+    ("before", "now", "is_marked"), [(10, 16, True), (10, 14, False), (0.01, 0.05, False)]
+)
+def test_a_figure_is_highlighted_if_it_has_grown_by_half_and_noticeably(admin_client, before, now, is_marked):
+    finished(work=now)
+    finished(work=before, ago=25 * HOUR)
+    assert ("▲" in admin_client.get(PAGE).text) == is_marked
+
+
+def test_names_stay_text(admin_client):
+    finished("<script>\x1b[2J", queue="<img src=x>")
+    html = admin_client.get(PAGE, {"period": "<b>"}).text
+    assert "&lt;script&gt;" in html
+    assert not re.search("<script>\x1b|<img src=x|<b>", html)
+    assert "\x1b" not in trends()
+
+
+@pytest.mark.parametrize(
+    "granted", [[], ["view_queue"], ["view_workflowstatus"], ["view_workflowstatus", "view_queue"]]
+)
+def test_the_page_and_its_queues_need_their_permissions(client, granted):
+    finished(queue="payroll")
+    assert client.get(PAGE).status_code == 302
+    user = User.objects.create_user("ann", is_staff=True)
+    user.user_permissions.set(Permission.objects.filter(codename__in=granted))
+    client.force_login(user)
+    response = client.get(PAGE)
+    may_view = "view_workflowstatus" in granted
+    assert response.status_code == (200 if may_view else 403)
+    assert ("payroll" in response.text) == (len(granted) == 2)
+    assert (PAGE in client.get(reverse("admin:app_list", args=["durable"])).text) == may_view
+
+
+def test_a_query_that_takes_too_long_gives_a_message_and_leaves_the_transaction_usable(
+    admin_client, monkeypatch
+):
+    monkeypatch.setattr(trends_page, "TIMEOUT", 200)
+    with closing(connection.copy()) as other, other.cursor() as cursor:
+        cursor.execute("BEGIN; LOCK durable_step_output")
+        response = admin_client.get(PAGE)
+    assert response.status_code == 200
+    assert "durable_workflows trends" in response.text
+    monkeypatch.undo()
+    assert "No runs" in admin_client.get(PAGE).text
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "SELECT current_setting('statement_timeout'), current_setting('durable.statement_timeout')"
+        )
+        assert cursor.fetchone() == ("0", "")

@@ -1,0 +1,184 @@
+"""The stored times and the trends agree with what jobs measure by themselves on a worker.
+
+Comparing with the jobs' own clocks, rather than with their sleeps, keeps the tests valid on a busy machine.
+"""
+
+from __future__ import annotations
+
+import time
+from datetime import timedelta
+from statistics import median
+
+import pytest
+from django.core.management import call_command
+from django.utils import timezone
+
+from django_durable import control, in_batches, instrumentation, sleep, step, workflow
+from django_durable.database.statements import ClockTimestamp
+from django_durable.inspection.history import History
+from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.signals import transition
+from tests.support.commands import read_trends
+from tests.support.waiting import until
+from tests.support.workers import open_gate
+from tests.testapp.models import Customer, Probe
+
+pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+
+PAUSE = 2  # seconds of each sleep and delay, which is more than any tolerance here
+
+
+@pytest.fixture
+def timed(settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    settings.DURABLE = {"SUSPEND_AFTER": 0.5}
+    from tests.tasks import timed
+
+    timed.periods.clear()
+    return timed
+
+
+def finish_all():
+    unfinished = WorkflowStatus.objects.filter(completed_at=None)
+    until(lambda: call_command("run_queues", "--burst", verbosity=0) or not unfinished.exists())
+
+
+def get_figures(name):
+    (row,) = [row for row in read_trends()["jobs"] if row["name"].endswith(name)]
+    return row["current"]
+
+
+def add_up(timed, *runs):
+    return sum(end - begin for run in runs for begin, end in timed.periods[run.id])
+
+
+@pytest.mark.parametrize("name", ["short", "ashort"])
+def test_the_tasks_of_a_backlog_start_when_their_code_begins(timed, name):
+    results = getattr(timed, name).enqueue_many([((0.02,), {})] * 600)
+    reported = {}
+    stop = instrumentation.subscribe(
+        lambda span: span.name == "workflow" and reported.update({span.facts["id"]: span.seconds})
+    )
+    try:
+        finish_all()
+    finally:
+        stop()
+    figures, worked = get_figures(f".{name}"), add_up(timed, *results)
+    assert (figures["runs"], figures["working_runs"], figures["working_is_upper_bound"]) == (600, 600, False)
+    assert worked <= figures["working_total"] < 2 * worked  # From the claims, it is eight times as much.
+    waits = [timed.periods[each.id][0][0] - each.enqueued_at.timestamp() for each in results]
+    assert figures["wait_median"] == pytest.approx(median(waits), abs=0.5)
+
+    differences = []
+    for result in results[::20]:
+        result.refresh()
+        run = WorkflowStatus.objects.annotate(clock=ClockTimestamp()).get(pk=result.id)
+        took = result.finished_at - result.started_at
+        assert History(run, "default").measure().working == took
+        differences.append(abs(took.total_seconds() - reported[result.id]))
+    assert median(differences) < 0.002
+
+
+def test_a_task_in_a_backlog_sees_when_it_began_rather_than_when_it_was_claimed(timed):
+    results = timed.short.enqueue_many([((0.02,), {})] * 600)
+    claims = {}
+
+    def note_claims(verb, run, **_):
+        if verb == "claim":
+            claims[run.id] = run.started_at.timestamp()
+
+    transition.connect(note_claims)
+    try:
+        finish_all()
+    finally:
+        transition.disconnect(note_claims)
+    for result in results:
+        assert claims[result.id] < timed.starts_seen[result.id].timestamp() <= timed.periods[result.id][0][0]
+
+
+def test_a_task_does_not_start_after_its_steps(timed):
+    timed.in_steps.enqueue_many([((0.005,), {})] * 200)
+    finish_all()
+    steps = StepOutput.objects.values_list("started_at", "workflow__started_at")
+    assert len(steps) == 400
+    assert all(of_run <= of_step for of_step, of_run in steps)
+    assert get_figures(".in_steps")["working_runs"] == 200
+
+
+def test_work_and_waits_leave_out_sleeps_delays_and_the_time_between_attempts(timed):
+    @workflow(name="sleeper")
+    def sleeper():
+        timed.work(0.2)
+        sleep(PAUSE)
+        timed.work(0.2)
+
+    @step(max_attempts=1)
+    def fail_once():
+        with timed.timing():
+            time.sleep(0.2)
+        if len(timed.periods[retried.id]) == 2:
+            raise ConnectionError
+
+    @workflow(name="retried", max_attempts=2, backoff=lambda attempt, error: PAUSE)
+    def retried_workflow():
+        timed.work(0.2)
+        fail_once()
+
+    @step
+    def work_on(rows):
+        with timed.timing():
+            time.sleep(0.2)
+
+    @workflow(name="batches")
+    def batches():
+        in_batches(Customer.objects.all(), work_on, size=1, pause=PAUSE)
+
+    Customer.objects.bulk_create([Customer(), Customer()])
+    retried = retried_workflow.enqueue()
+    runs = {
+        "sleeper": sleeper.enqueue(),
+        "retried": retried,
+        "batches": batches.enqueue(),
+        ".fail_once": timed.fail_once.enqueue(0.2),
+        ".short": timed.short.using(run_after=timezone.now() + timedelta(seconds=PAUSE)).enqueue(0.2),
+    }
+    finish_all()
+    for name, run in runs.items():
+        figures, worked = get_figures(name), add_up(timed, run)
+        assert worked - 0.05 <= figures["working_total"] < worked + PAUSE / 2, name
+        assert (figures["runs"], figures["failure_share"]) == (1, 0), name
+        if name == "batches":
+            assert figures["wait_median"] is None
+            continue
+        row = WorkflowStatus.objects.get(pk=run.id)
+        due = (row.due_at or row.created_at).timestamp()
+        began = min(begin for begin, _ in timed.periods[run.id] if begin >= due)
+        assert figures["wait_median"] == pytest.approx(began - due, abs=PAUSE / 4), name
+
+
+def test_an_ordered_run_does_not_wait_until_it_is_its_turn(timed):
+    in_line = timed.short.using(limit_key="account:7", ordered=True)
+    in_line.enqueue(PAUSE)
+    in_line.enqueue(0)
+    finish_all()
+    figures = get_figures(".short")
+    assert figures["wait_runs"] == 2
+    assert figures["wait_p95"] < PAUSE
+
+
+def test_runs_that_were_rewound_or_cut_off_by_a_shutdown_count_without_their_times(timed, start):
+    from tests.testapp.jobs import wait_at_gate
+
+    wait_at_gate.enqueue("shared")
+    worker = start("--shutdown-timeout=0.1")
+    until(Probe.objects.filter(ev="enter").exists)
+    worker.stop()
+    open_gate("shared")
+    rewound = timed.in_steps.enqueue(0)
+    finish_all()
+    control.rewind(rewound.id, to_step=2)
+    finish_all()
+    for name in (".wait_at_gate", ".in_steps"):
+        figures = get_figures(name)
+        assert (figures["runs"], figures["working_total"], figures["wait_median"]) == (1, None, None), name
