@@ -310,7 +310,7 @@ class MixedBatch(Batch):
                 "statuses": text_array([STATUSES[type(outcome)] for _, outcome in outcomes]),
                 "outputs": text_array([getattr(outcome, "output", None) for _, outcome in outcomes]),
                 "errors": text_array([getattr(outcome, "error", None) for _, outcome in outcomes]),
-                "seconds": plain_array([ending.seconds for ending in endings]),
+                "seconds": plain_array([ending.measure_start() for ending in endings]),
             }
             self._add("update_outcomes", params, read)
 
@@ -352,7 +352,7 @@ class MixedBatch(Batch):
                 "may_begin_again": outcome.may_begin_again,
                 "unstarted": [receipt.fence.workflow_id] if outcome.is_unstarted else [],
                 "error": outcome.error,
-                "seconds": cast(Ending, receipt.write).seconds,
+                "seconds": cast(Ending, receipt.write).measure_start(),
             }
             self._add("update_retry_later", params, partial(read, receipt))
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import threading
+import time
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
 from typing import Any, NamedTuple
@@ -15,6 +16,8 @@ from django_durable.core.run import Completed, Deferred, Fence, Outcome, Release
 from django_durable.database.locks import wait_for_write
 from django_durable.exceptions import ControlFlow
 from django_durable.runs.checkpoints import Checkpoint
+
+LATE_WRITE = 1.0  # seconds. Even a busy worker usually stores an outcome within a tenth of this.
 
 
 class Children(NamedTuple):
@@ -102,7 +105,19 @@ class Ending(NamedTuple):
     # The number of the call that is waiting. If that call already has a stored result, the wait is over. This
     # happens if an earlier try received the awaited message, but the database's response was lost.
     step: int | None = None
-    seconds: float | None = None  # how long the run has executed, which determines its stored start
+    seconds: float | None = None  # how long the run has executed
+    ended_at: float = 0.0  # on the monotonic clock
+
+    def measure_start(self) -> float | None:
+        """Return how many seconds before this write to store the run's start, or None to keep its claim.
+
+        The end is stored as the time of the write, so the duration is exact only if the start is as late.
+        But if a lock or an outage has held the write up, a true start matters more.
+        """
+        if self.seconds is None:
+            return None
+        delay = time.monotonic() - self.ended_at
+        return self.seconds + delay if delay > LATE_WRITE else self.seconds
 
     @property
     def size(self) -> int:

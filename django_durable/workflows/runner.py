@@ -94,6 +94,7 @@ class Execution:
         if run.deadline_us is not None:
             self.due = self.claimed_at + (run.deadline_us - run.started_us) / 1_000_000
         self.started_at: float | None = None  # on the monotonic clock; None if it isn't running
+        self.ended_at = self.claimed_at
         self.seconds = 0.0  # how long it has executed, once it has ended
         self.context: WorkflowContext | None = None  # that of the latest call of the workflow function
         self.is_in_body = False
@@ -164,11 +165,12 @@ class Execution:
 
     def end(self, crash: BaseException | None = None) -> None:
         """Record how long the run executed, and report `crash` if an unexpected exception ended it."""
-        set_up = self.activity.set_up_seconds
+        task_began = self.activity.task_began
         self.context = None
         self.is_in_body = False
         if self.started_at is not None:
-            self.seconds = time.monotonic() - self.started_at - set_up
+            self.ended_at = time.monotonic()
+            self.seconds = self.ended_at - (task_began or self.started_at)
             self.started_at = None
         if crash is not None:
             self._has_crashed = True
@@ -365,7 +367,7 @@ class Runner:
         """
         execution.end()
         execution.outcome = outcome
-        ending = Ending(execution.fence, outcome, seconds=execution.seconds)
+        ending = Ending(execution.fence, outcome, seconds=execution.seconds, ended_at=execution.ended_at)
         task = find_task(execution.run.name) if isinstance(outcome, FINAL) else None
         written: Future[bool] | None = None
         if _is_stored(outcome):

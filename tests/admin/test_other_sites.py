@@ -26,7 +26,13 @@ def test_pages_of_another_admin_site_never_link_to_the_default_site(admin_client
     QueueFactory(name="mail", paused_at=Now())
     run = run_in(Status.ENQUEUED, queue="mail")
     question = "workflowstatus/ask/cancel/?queue=mail"
-    for page in ("", "workflowstatus/", f"workflowstatus/{run.pk}/change/", question):
+    for page in (
+        "",
+        "workflowstatus/",
+        "workflowstatus/trends/",
+        f"workflowstatus/{run.pk}/change/",
+        question,
+    ):
         response = admin_client.get(f"/ops/durable/{page}")
         assert response.status_code == 200
         assert re.findall(r'(?:href|action)="(/admin/[^"]*)"', response.content.decode()) == []

@@ -132,6 +132,25 @@ def test_failures_that_outlive_the_successes_do_not_pass_for_all_runs(settings, 
     assert "1+" in trends()
 
 
+def test_a_queue_is_marked_if_keep_has_deleted_all_runs_of_one_of_its_jobs():
+    workflow(name="shop.ping", keep=timedelta(minutes=1))(lambda: None)
+    finished(status=Status.ERROR)
+    (row,) = read_trends()["queues"]
+    assert (row["kept_for"], row["current"]["is_complete"]) == (60, False)
+    assert "≈ 100%" in trends()
+
+
+@pytest.mark.parametrize("zone", ["America/Chicago", "Asia/Tokyo"])
+def test_the_periods_end_now_in_a_project_without_time_zone_support(settings, zone):
+    insert_many("shop.busy", 10)
+    finished(schedule_name="nightly")
+    settings.TIME_ZONE, settings.USE_TZ = zone, False
+    report = read_trends("--period=hour", "--sample=10")
+    for time in (report["current"]["until"], report["oldest_success"]):
+        assert abs(datetime.fromisoformat(time) - datetime.now(UTC)) < timedelta(minutes=30)
+    assert (report["jobs"][0]["name"], report["jobs"][0]["current"]["runs"]) == ("shop.job", 1)
+
+
 def test_a_sample_is_marked_and_includes_scheduled_runs_but_gives_no_figures_for_rare_jobs():
     insert_many("shop.busy", 3000)
     insert_many("shop.minutely", 300, schedule="minutely")

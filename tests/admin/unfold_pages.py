@@ -13,6 +13,7 @@ PAGES = (
     "workflowstatus/",
     "workflowstatus/run/change/",
     "workflowstatus/ask/cancel/?q=run",
+    "workflowstatus/trends/",
     "queue/default/change/",
 )
 

@@ -5,12 +5,15 @@ Comparing with the jobs' own clocks, rather than with their sleeps, keeps the te
 
 from __future__ import annotations
 
+import threading
 import time
+from contextlib import closing
 from datetime import timedelta
 from statistics import median
 
 import pytest
 from django.core.management import call_command
+from django.db import connection
 from django.utils import timezone
 
 from django_durable import control, in_batches, instrumentation, sleep, step, workflow
@@ -95,6 +98,29 @@ def test_a_task_in_a_backlog_sees_when_it_began_rather_than_when_it_was_claimed(
         transition.disconnect(note_claims)
     for result in results:
         assert claims[result.id] < timed.starts_seen[result.id].timestamp() <= timed.periods[result.id][0][0]
+
+
+def test_an_isolated_task_starts_when_its_process_is_ready(timed, start):
+    result = timed.in_process.enqueue()
+    start(SLOW_PROCESSES=str(PAUSE))
+    until(lambda: result.refresh() or result.is_finished)
+    assert result.started_at.timestamp() > result.return_value - PAUSE / 2
+
+
+def test_a_result_that_a_lock_holds_up_does_not_make_the_start_late(timed):
+    @workflow
+    def lock_own_run():
+        other.cursor().execute("BEGIN; SELECT FROM durable_workflow_status FOR UPDATE")
+        threading.Timer(PAUSE, other.connection.execute, ["ROLLBACK"]).start()
+        return time.time()
+
+    with closing(connection.copy()) as other:
+        other.inc_thread_sharing()
+        run = lock_own_run.enqueue()
+        finish_all()
+    row = WorkflowStatus.objects.get(pk=run.id)
+    assert row.completed_at.timestamp() >= run.result() + PAUSE * 0.9
+    assert row.started_at.timestamp() < run.result() + PAUSE / 2
 
 
 def test_a_task_does_not_start_after_its_steps(timed):

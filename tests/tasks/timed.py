@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+import os
 import time
 from collections import defaultdict
 from contextlib import contextmanager
 
+from django.dispatch import receiver
+
 from django_durable import step, workflow_id
+from django_durable.signals import process_started
 from django_durable.tasks import task
 
 periods = defaultdict(list)  # the (begin, end) of each timed block, by run
@@ -54,3 +58,13 @@ def fail_once(context, seconds):
 def in_steps(seconds):
     work(seconds)
     work(seconds)
+
+
+@task(isolated="reuse")
+def in_process():
+    return time.time()
+
+
+@receiver(process_started)
+def start_slowly(**_):
+    time.sleep(float(os.environ.get("SLOW_PROCESSES", "0")))

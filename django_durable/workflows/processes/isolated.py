@@ -384,6 +384,8 @@ class ProcessCall:
             case Kind.STARTED:
                 self._process.pid = int(message.payload)
                 self._began = time.monotonic()
+                if self._context is not None and self.target.kind == "task":
+                    self._context.activity.task_began = self._began
             case Kind.WANTS_CONNECTION:
                 wait = ExitStack()
                 self._connection_waits.append(wait)

@@ -25,7 +25,7 @@ class Activity:
 
     def __init__(self) -> None:
         self.began = time.monotonic()
-        self.set_up_seconds = 0.0  # how long an async task waited for a thread before its code could begin
+        self.task_began: float | None = None  # set if a task's code had to wait for a thread or a process
         self.running_steps: dict[int, tuple[str, float]] = {}  # number -> name and start
         self.thread_calls: set[Future[Any]] = set()  # unfinished calls that it gave to threads
         self.process_calls: list[object] = []  # its calls that have a task process

@@ -23,6 +23,7 @@ SCREENSHOTS = {  # each file's page, and the last element that it shows
     "admin-run": ("workflowstatus/order-4711/change/", "#durable-log"),
     "admin-retry": ("workflowstatus/booking-4713/change/", "#durable-steps"),
     "admin-undo": ("workflowstatus/sale-13/change/", "#durable-steps"),
+    "admin-trends": ("workflowstatus/trends/", ".durable-trends tbody tr:nth-child(6) >> nth=0"),
     "admin-reason": ("workflowstatus/contact-13/change/", "#durable-state"),
 }
 
@@ -35,6 +36,7 @@ def main():
     parser.add_argument("--reuse", action="store_true", help="keep the database that is already filled")
     parser.add_argument("--serve", action="store_true", help="serve the admin instead (log in as ann, ann)")
     parser.add_argument("--output", type=Path, default=IMAGES, help="the folder for the pictures")
+    parser.add_argument("--language", default="en-us")
     parser.add_argument("--dark", action="store_true")
     parser.add_argument("--width", type=int, default=1200)
     options = parser.parse_args()
@@ -42,6 +44,7 @@ def main():
         parser.error("other pages need an --output folder")
 
     os.environ["DJANGO_SETTINGS_MODULE"] = "tests.admin.incident.celery_settings"
+    settings.LANGUAGE_CODE = options.language
     settings.DATABASES["default"]["NAME"] = DATABASE
     django.setup()
     if not options.reuse:

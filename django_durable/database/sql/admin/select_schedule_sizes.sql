@@ -10,7 +10,7 @@ WITH RECURSIVE schedules (name) AS (
     FROM schedules
     WHERE schedules.name IS NOT NULL
 )
-SELECT schedules.name, min(runs.created_at), count(*)
+SELECT schedules.name, min(runs.created_at) AT TIME ZONE 'UTC', count(*)
 FROM schedules
 CROSS JOIN LATERAL (
     SELECT w.created_at FROM durable_workflow_status AS w

@@ -1,5 +1,4 @@
--- When the code of the run `w` began, given the seconds that it has executed. Without them, this is the time of the claim.
--- As for a step, the seconds are counted back from this write, so the duration includes no wait for a slot or the writer.
+-- When the code of the run `w` began, given the seconds from `Ending.measure_start()`. Without them, this is its claim.
 -- The run's calls may have been written more promptly, and it must not start after them.
 greatest(w.started_at, CASE WHEN {{}} >= 0 THEN least(
     clock_timestamp() - make_interval(secs => {{}}),
