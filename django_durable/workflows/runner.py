@@ -121,7 +121,11 @@ class Execution:
         previous = self.context
         if previous is not None and previous.run.was_interrupted:
             self.run = self.run._replace(was_interrupted=True)
-        journal = Journal(self.run, history, host, Stop(self.run, self.due), is_async=is_async)
+        run = self.run
+        if host.in_worker and self.started_at:  # A busy worker claims runs before it has slots for them.
+            waited_us = int((self.started_at - self.claimed_at) * 1_000_000)
+            run = run._replace(started_us=run.started_us + waited_us)
+        journal = Journal(run, history, host, Stop(run, self.due), is_async=is_async)
         journal.claimed_at = self.started_at or journal.claimed_at
         open_blocks = 0 if host.in_worker or is_async else depth(host.writer.using)
         context = WorkflowContext(journal, open_blocks)
@@ -274,9 +278,6 @@ class Runner:
         """
         execution.started_at = time.monotonic()
         run = execution.run
-        if self.host.in_worker:  # A busy worker claims runs before it has slots for them.
-            waited_us = int((execution.started_at - execution.claimed_at) * 1_000_000)
-            execution.run = run._replace(started_us=run.started_us + waited_us)
         previous = self._executions.get(run.id) if run.crashes else None
         if previous is not None and previous.started_at is not None:
             # This worker was presumed dead, perhaps while its machine slept, but is still executing the run.
