@@ -191,9 +191,11 @@ def test_the_sample_is_chosen_through_indexes():
     with connection.cursor() as cursor:
         cursor.execute("ANALYZE durable_workflow_status")
     with record_reads() as reads:
-        read_trends("--sample=200")
+        report = read_trends("--sample=200")
+    assert report["current"]["one_in"] == pytest.approx(100, rel=0.3)
+    assert report["queues"][0]["current"]["runs"] == pytest.approx(20_000, rel=0.4)
     assert {name for rows, name, _ in reads if rows > 1000} == {"durable_settled"}
-    assert read_trends()["current"]["one_in"] == 5
+    assert read_trends()["current"]["one_in"] == 7
 
 
 def test_the_command_handles_an_empty_table_and_rejects_an_empty_sample():

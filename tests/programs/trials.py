@@ -22,6 +22,7 @@ from django_durable.testing import shift
 from tests.programs.grammar import FLAGS, OUTAGES, RETRIES
 from tests.programs.oracle import Ending, Facts, Oracle, walk
 from tests.programs.workflows import HOUR, World, get_root, worlds
+from tests.support.commands import read_trends
 from tests.support.shrinking import Fault, Shrinker
 from tests.testapp.models import Ledger
 
@@ -165,6 +166,14 @@ class Trial:
         return self.faults or list(Oracle(self.program, self.root, facts).find_faults())
 
 
+def check_trends():
+    """The trends can be read from any history, and give no impossible figures."""
+    rows = read_trends("--period=week")["jobs"]
+    counted = sum(row[period]["runs"] or 0 for row in rows for period in ("current", "previous"))
+    assert counted <= WorkflowStatus.objects.count()
+    assert all((row["current"]["working_total"] or 0) >= 0 for row in rows)
+
+
 class Trials(Shrinker):
     variable = "PROGRAM"
     flags = FLAGS
@@ -186,6 +195,7 @@ class Trials(Shrinker):
             self.play(trials)
             faults += [trial.judge() for trial in trials]
             self.retries += [trial.retries for trial in trials]
+            check_trends()
             control.delete(list(WorkflowStatus.objects.values_list("pk", flat=True)))
         return faults
 
