@@ -151,6 +151,7 @@ def test_the_periods_end_now_in_a_project_without_time_zone_support(settings, zo
     assert (report["jobs"][0]["name"], report["jobs"][0]["current"]["runs"]) == ("shop.job", 1)
 
 
+@pytest.mark.usefixtures("new_tables")
 def test_a_sample_is_marked_and_includes_scheduled_runs_but_gives_no_figures_for_rare_jobs():
     insert_many("shop.busy", 3000)
     insert_many("shop.minutely", 300, schedule="minutely")
@@ -173,6 +174,7 @@ def test_a_sample_is_marked_and_includes_scheduled_runs_but_gives_no_figures_for
     assert "rare jobs" in trends("--sample=500")
 
 
+@pytest.mark.usefixtures("new_tables")
 def test_only_the_busiest_schedules_are_sampled_if_there_are_too_many_scheduled_runs(monkeypatch):
     monkeypatch.setattr(trends_module, "SAMPLE", 500)
     insert_many("shop.poll", 4000, schedule="poll")

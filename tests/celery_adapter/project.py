@@ -88,7 +88,7 @@ def timed(self, seconds, retries=0):
     time.sleep(seconds)
     calls.append((began, time.time()))
     if self.request.retries < retries:
-        raise self.retry(countdown=1)
+        raise self.retry(countdown=2)
 
 
 @app.task(name="count_down", bind=True, max_retries=None)

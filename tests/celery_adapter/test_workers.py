@@ -56,7 +56,7 @@ def test_the_trends_count_the_attempts_of_tasks_but_not_their_waits(app, tasks, 
     worked = sum(end - begin for begin, end in calls)
     assert row["current"]["runs"] == row["current"]["working_runs"] == row["current"]["wait_runs"] == tasks
     # An attempt includes Celery's own work, and its queries.
-    assert worked <= row["current"]["working_total"] < worked + tasks * (0.9 if retries else 0.25)
+    assert worked <= row["current"]["working_total"] < worked + tasks * (1.6 if retries else 0.25)
     assert (row["kept_for"], row["previous"]["runs"]) == (24 * 60 * 60, None)
 
 

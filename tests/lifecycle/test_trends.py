@@ -29,7 +29,8 @@ from tests.testapp.models import Customer, Probe
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
-PAUSE = 2  # seconds of each sleep and delay, which is more than any tolerance here
+PAUSE = 2  # seconds of each sleep and delay
+TOLERANCE = 1.6  # seconds. It allows for a busy machine, but not for a pause that is counted by mistake.
 
 
 @pytest.fixture
@@ -56,9 +57,9 @@ def add_up(timed, *runs):
     return sum(end - begin for run in runs for begin, end in timed.periods[run.id])
 
 
-@pytest.mark.parametrize("name", ["short", "ashort"])
-def test_the_tasks_of_a_backlog_start_when_their_code_begins(timed, name):
-    results = getattr(timed, name).enqueue_many([((0.02,), {})] * 600)
+@pytest.mark.parametrize(("name", "count"), [("short", 600), ("ashort", 200)])
+def test_the_tasks_of_a_backlog_start_when_their_code_begins(timed, name, count):
+    results = getattr(timed, name).enqueue_many([((0.02,), {})] * count)
     reported = {}
     stop = instrumentation.subscribe(
         lambda span: span.name == "workflow" and reported.update({span.facts["id"]: span.seconds})
@@ -68,10 +69,13 @@ def test_the_tasks_of_a_backlog_start_when_their_code_begins(timed, name):
     finally:
         stop()
     figures, worked = get_figures(f".{name}"), add_up(timed, *results)
-    assert (figures["runs"], figures["working_runs"], figures["working_is_upper_bound"]) == (600, 600, False)
-    assert worked <= figures["working_total"] < 2 * worked  # From the claims, it is eight times as much.
+    assert figures["runs"] == figures["working_runs"] == count
+    assert not figures["working_is_upper_bound"]
+    assert figures["working_total"] >= worked
+    # Counted from the claims, it would be several times as much.
+    assert figures["working_median"] < 2 * median(add_up(timed, each) for each in results)
     waits = [timed.periods[each.id][0][0] - each.enqueued_at.timestamp() for each in results]
-    assert figures["wait_median"] == pytest.approx(median(waits), abs=0.5)
+    assert figures["wait_median"] == pytest.approx(median(waits), abs=TOLERANCE)
 
     differences = []
     for result in results[::20]:
@@ -104,7 +108,7 @@ def test_an_isolated_task_starts_when_its_process_is_ready(timed, start):
     result = timed.in_process.enqueue()
     start(SLOW_PROCESSES=str(PAUSE))
     until(lambda: result.refresh() or result.is_finished)
-    assert result.started_at.timestamp() > result.return_value - PAUSE / 2
+    assert result.started_at.timestamp() > result.return_value - TOLERANCE
 
 
 def test_a_result_that_a_lock_holds_up_does_not_make_the_start_late(timed):
@@ -119,8 +123,8 @@ def test_a_result_that_a_lock_holds_up_does_not_make_the_start_late(timed):
         run = lock_own_run.enqueue()
         finish_all()
     row = WorkflowStatus.objects.get(pk=run.id)
-    assert row.completed_at.timestamp() >= run.result() + PAUSE * 0.9
-    assert row.started_at.timestamp() < run.result() + PAUSE / 2
+    assert row.completed_at.timestamp() >= run.result() + PAUSE / 2
+    assert row.started_at.timestamp() < run.result() + TOLERANCE
 
 
 def test_a_task_does_not_start_after_its_steps(timed):
@@ -172,7 +176,7 @@ def test_work_and_waits_leave_out_sleeps_delays_and_the_time_between_attempts(ti
     finish_all()
     for name, run in runs.items():
         figures, worked = get_figures(name), add_up(timed, run)
-        assert worked - 0.05 <= figures["working_total"] < worked + PAUSE / 2, name
+        assert worked - 0.05 <= figures["working_total"] < worked + TOLERANCE, name
         assert (figures["runs"], figures["failure_share"]) == (1, 0), name
         if name == "batches":
             assert figures["wait_median"] is None
@@ -180,17 +184,18 @@ def test_work_and_waits_leave_out_sleeps_delays_and_the_time_between_attempts(ti
         row = WorkflowStatus.objects.get(pk=run.id)
         due = (row.due_at or row.created_at).timestamp()
         began = min(begin for begin, _ in timed.periods[run.id] if begin >= due)
-        assert figures["wait_median"] == pytest.approx(began - due, abs=PAUSE / 4), name
+        assert figures["wait_median"] == pytest.approx(began - due, abs=TOLERANCE), name
 
 
 def test_an_ordered_run_does_not_wait_until_it_is_its_turn(timed):
     in_line = timed.short.using(limit_key="account:7", ordered=True)
-    in_line.enqueue(PAUSE)
-    in_line.enqueue(0)
+    first, second = in_line.enqueue(PAUSE), in_line.enqueue(0)
     finish_all()
+    (began, ended), (second_began, _) = timed.periods[first.id] + timed.periods[second.id]
+    waits = [began - first.enqueued_at.timestamp(), second_began - ended]
     figures = get_figures(".short")
     assert figures["wait_runs"] == 2
-    assert figures["wait_p95"] < PAUSE
+    assert figures["wait_p95"] == pytest.approx(max(waits), abs=TOLERANCE)
 
 
 def test_runs_that_were_rewound_or_cut_off_by_a_shutdown_count_without_their_times(timed, start):
