@@ -187,7 +187,7 @@ def test_work_and_waits_leave_out_sleeps_delays_and_the_time_between_attempts(ti
         assert figures["wait_median"] == pytest.approx(began - due, abs=TOLERANCE), name
 
 
-def test_an_ordered_run_does_not_wait_until_it_is_its_turn(timed):
+def test_the_wait_of_an_ordered_run_begins_with_its_turn(timed):
     in_line = timed.short.using(limit_key="account:7", ordered=True)
     first, second = in_line.enqueue(PAUSE), in_line.enqueue(0)
     finish_all()
