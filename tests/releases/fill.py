@@ -1,7 +1,7 @@
 """Make a dump of runs in every status, of schedules and of tasks, in the tables of a release.
 
 In a worktree of the release, with this folder copied into its tests, and with the oldest PostgreSQL at hand:
-DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.9.0.sql
+DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.10.0.sql
 """
 
 from __future__ import annotations
@@ -376,9 +376,7 @@ def fill_workers() -> None:
     Queue.objects.set(w.QUEUE)
     with override_settings(TASKS=TASKS, DURABLE=w.DURABLE):
         lost = retrieve(w.resize.enqueue("portrait").id)
-        command = [sys.executable, "-m", "tests.releases.fill", "--worker"]
-        killed = subprocess.run(command, env={**os.environ, "KILLS_WORKER": "1"}, check=False, timeout=120)
-        assert (killed.returncode, lost.status) == (-signal.SIGKILL, "PENDING")
+        interrupt(lost)
         Executor.objects.update(lease_expires_at=Now())
         logged = w.deliver.using(queue=w.QUEUE, id="logged").enqueue("piano")
         with w.storing_logs():
@@ -425,6 +423,75 @@ def fill_kept_calls() -> None:
         runs["retried"].retry()
     assert [run.status for run in runs.values()] == ["ERROR", "ENQUEUED", "WAITING"]
     assert all(run.record.headers["min_format"] >= KEPT_CALLS_FORMAT for run in runs.values())
+
+
+def fill_payouts() -> None:
+    """Two interrupted tasks with `at_most_once`. One has failed, and the other hasn't been recovered yet.
+
+    Like `fill_workers()`, this has to come before other runs are left in flight.
+    """
+    from django.core.management import call_command
+    from django.db.models.functions import Now
+    from django.test import override_settings
+
+    from django_durable import retrieve
+    from django_durable.models import Executor, Queue
+    from tests.releases import stored_tasks as t
+
+    Queue.objects.set(t.QUEUE)
+    with override_settings(DURABLE=t.DURABLE):
+        failed = retrieve(t.pay_out.using(id="payout failed").enqueue("Ann").id)
+        interrupt(failed)
+        Executor.objects.filter(pk=failed.record.executor_id).update(lease_expires_at=Now())
+        call_command("run_queues", "--burst", "--no-scheduler", f"--queue={t.QUEUE}", "-v0")
+        assert failed.status == "ERROR"
+        interrupt(retrieve(t.pay_out.using(id="payout cut off").enqueue("Bea").id))
+
+
+def fill_task_options() -> None:
+    """Ordered tasks behind one that awaits its retry, a payout that has not begun, and a task's schedule."""
+    from django.test import override_settings
+    from pydantic import HttpUrl
+
+    from django_durable import retrieve, schedules
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases import stored_tasks as t
+    from tests.releases.stored_features import OUT_OF_ORDER
+    from tests.releases.stored_schedules import TASKS
+
+    Queue.objects.set(t.SCHEDULE_QUEUE)
+    OUT_OF_ORDER.add("post 1")
+    with override_settings(TASKS=TASKS, DURABLE=t.DURABLE), freeze():
+        for number in (1, 2, 3):
+            t.post.using(id=f"entry {number}", attributes={"year": 2026}).enqueue(number)
+        drain(t.QUEUE)
+        t.pay_out.using(id="payout queued").enqueue("Cem")
+        arguments = [Path("statements"), HttpUrl("https://bank.example/")]
+        schedules.set("statements", t.file_statement.using(priority=4), every=1, args=arguments)
+    assert retrieve("payout cut off").status == "PENDING"
+
+
+def fill_errors() -> None:
+    """A failed and a waiting run whose errors have a masked request, and an error with a cut list."""
+    from django_durable import send
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases.stored_errors import QUEUE, import_rows, sign_in
+
+    Queue.objects.set(QUEUE)
+    send(sign_in.using(queue=QUEUE, id="masked error").enqueue(), None)
+    sign_in.using(queue=QUEUE, id="masked step").enqueue()
+    import_rows.using(queue=QUEUE, id="cut list").enqueue(6_000)
+    with freeze():
+        drain(QUEUE)
+
+
+def interrupt(run: Any) -> None:
+    """Start a worker, which this run's task kills."""
+    command = [sys.executable, "-m", "tests.releases.fill", "--worker"]
+    killed = subprocess.run(command, env={**os.environ, "KILLS_WORKER": "1"}, check=False, timeout=120)
+    assert (killed.returncode, run.status) == (-signal.SIGKILL, "PENDING")
 
 
 def leave_in_flight(run: Any) -> None:
@@ -485,10 +552,12 @@ def main(argument: str) -> None:
 
     django.setup()
     if argument == "--worker":
-        from tests.releases import stored_workers, stored_workflows  # noqa: F401  # These declare the jobs.
+        # These modules declare the jobs.
+        from tests.releases import stored_tasks, stored_workers, stored_workflows  # noqa: F401
         from tests.releases.stored_schedules import TASKS
 
-        with override_settings(TASKS=TASKS, DURABLE=stored_workers.DURABLE):
+        queues = stored_workers.DURABLE["QUEUES"] | stored_tasks.DURABLE["QUEUES"]
+        with override_settings(TASKS=TASKS, DURABLE={"QUEUES": queues}):
             call_command("run_queues", "--no-scheduler", "-v0")
         return
     call_command("migrate", verbosity=0)
@@ -504,6 +573,7 @@ def main(argument: str) -> None:
         )
         assert killed.returncode == -signal.SIGKILL
         subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "lose"], check=True)
+        fill_payouts()
         fill()
     with override_settings(TASKS=TASKS, DURABLE=DURABLE):
         fill_features()
@@ -517,6 +587,8 @@ def main(argument: str) -> None:
     fill_retries()
     fill_pydantic()
     fill_kept_calls()
+    fill_errors()
+    fill_task_options()
     subprocess.run([sys.executable, "-m", "tests.releases.tenant_project", "begin"], check=True)
     subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "begin"], check=True)
     Path(argument).write_text(dump())

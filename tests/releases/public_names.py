@@ -61,7 +61,7 @@ MEMBERS = {  # classes of which only these members are listed
     "StepContext": ["attempt", "name", "number", "remaining", "workflow_id"],
     "control.Reason": ["needs_you"],  # The others are among its parameters.
     "control.Replay": ["divergence", "fits", "replayed", "steps", "stopped_at", "warnings"],
-    "tasks.DurableTask": ["call", "using"],
+    "tasks.DurableTask": ["aenqueue_many", "call", "enqueue_many", "using"],
 }
 INTERNAL = {"here", "inherits_deadline", "running", "seen", "**unknown"}
 INTERNAL |= {"as_json", "fields_by_option", "with_rate", "with_usage"}

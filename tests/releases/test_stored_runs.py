@@ -11,14 +11,22 @@ from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from functools import partial
+from pathlib import Path
 from unittest.mock import patch
 
 import pytest
+import requests
 from django.core.management import call_command
 from django.db import connection
 
 from django_durable import control, get_event, read_stream, retrieve, schedules, send
-from django_durable.exceptions import TooManyBranches, TransitionRefused, WorkflowCancelled, WorkflowParked
+from django_durable.exceptions import (
+    TaskInterrupted,
+    TooManyBranches,
+    TransitionRefused,
+    WorkflowCancelled,
+    WorkflowParked,
+)
 from django_durable.health.invariants import violations
 from django_durable.models import Limit, Queue, Schedule
 from django_durable.registry import workflows
@@ -29,12 +37,14 @@ from tests.releases import (
     stored_children,
     stored_encrypted,
     stored_erasure,
+    stored_errors,
     stored_kept_calls,
     stored_pauses,
     stored_pydantic,
     stored_repeats,
     stored_retries,
     stored_rows,
+    stored_tasks,
     stored_workers,
 )
 from tests.releases import stored_features as features
@@ -70,6 +80,7 @@ since_0_6 = pytest.mark.parametrize("migrated", DUMPS[5:], indirect=True, ids=la
 since_0_7 = pytest.mark.parametrize("migrated", DUMPS[6:], indirect=True, ids=lambda path: path.stem)
 since_0_8 = pytest.mark.parametrize("migrated", DUMPS[7:], indirect=True, ids=lambda path: path.stem)
 since_0_9 = pytest.mark.parametrize("migrated", DUMPS[8:], indirect=True, ids=lambda path: path.stem)
+since_0_10 = pytest.mark.parametrize("migrated", DUMPS[9:], indirect=True, ids=lambda path: path.stem)
 
 
 @pytest.fixture(scope="module", params=DUMPS, ids=lambda path: path.stem)
@@ -146,9 +157,8 @@ def test_a_worker_finishes_the_runs_of_an_earlier_release_without_repeating_step
 
 @since_0_2
 def test_schedules_keep_their_times_arguments_and_pauses():
-    rows = {
-        row.name: (row.code_owned, row.paused_at is not None, row.jitter) for row in Schedule.objects.all()
-    }
+    of_workflows = Schedule.objects.exclude(name="statements")
+    rows = {row.name: (row.code_owned, row.paused_at is not None, row.jitter) for row in of_workflows}
     assert rows == {
         "yearly": (True, True, None),
         "often": (False, False, None),
@@ -743,3 +753,65 @@ def test_a_stored_task_that_was_recovered_keeps_its_result_and_shows_that_it_los
     assert (result.status, result.return_value) == ("SUCCESSFUL", "resize portrait")
     assert "lost" in show(row.id).lower()
     assert row in control.list_workflows(was_interrupted=True)
+
+
+@since_0_10
+def test_a_stored_task_with_at_most_once_starts_again_only_on_request(effects, settings):
+    settings.DURABLE = stored_tasks.DURABLE
+    work = partial(call_command, "run_queues", "--burst", "--no-scheduler", "--queue=payouts", "-v0")
+    interrupted = ["payout cut off", "payout failed"]
+    assert statuses(*interrupted) == ["PENDING", "ERROR"]
+    shift(HOUR)
+    work()
+    for id in interrupted:
+        with pytest.raises(TaskInterrupted):
+            retrieve(id).result(timeout=0)
+    assert retrieve("payout queued").result_now == ["pay Cem", False]
+    assert about(effects, "Ann", "Bea", "Cem") == ["pay Cem"]
+
+    control.retry(interrupted)
+    work()
+    assert [retrieve(id).result_now for id in interrupted] == [["pay Bea", True], ["pay Ann", True]]
+
+
+@since_0_10
+def test_stored_ordered_tasks_keep_their_order_their_ids_and_their_attributes(effects, execute, settings):
+    settings.DURABLE = stored_tasks.DURABLE
+    stored_tasks.post.using(id="entry 3").enqueue(3)
+    stored_tasks.post.enqueue(4)
+    shift(2 * HOUR)
+    for _ in range(4):
+        execute(stored_tasks.QUEUE)
+    assert about(effects, *"1234") == ["post 1", "post 2", "post 3", "post 4"]
+    found = control.list_workflows(attributes={"year": 2026}, status="SUCCESS")
+    assert sorted(row.id for row in found) == ["entry 1", "entry 2", "entry 3"]
+
+
+@since_0_10
+def test_a_worker_fires_the_stored_schedule_of_a_task_with_its_options_and_arguments(settings):
+    settings.DURABLE = stored_tasks.DURABLE
+    call_command("run_queues", "--burst", f"--queue={stored_tasks.SCHEDULE_QUEUE}", "-v0")
+    row = control.list_workflows(schedule="statements", status="SUCCESS")[0]
+    result = stored_tasks.file_statement.get_result(row.id)
+    assert (result.return_value, result.task.priority) == (Path("statements/bank.example"), 4)
+
+
+@since_0_10
+def test_a_stored_error_keeps_its_masked_request(effects, execute):
+    assert statuses("masked error", "masked step") == ["ERROR", "WAITING"]
+    send("masked step", None)
+    execute(stored_errors.QUEUE)
+    for id in ("masked error", "masked step"):
+        with pytest.raises(requests.ConnectionError, match="refused") as raised:
+            retrieve(id).result(timeout=0)
+        request = raised.value.request
+        assert (request.url, request.body) == (stored_errors.URL, "user=ann&password=********")
+        assert request.headers["Partner-Key"] == "********"
+    assert effects == []
+
+
+@since_0_10
+def test_a_stored_error_keeps_the_start_of_its_cut_list():
+    with pytest.raises(stored_errors.RowsRejected) as raised:
+        retrieve("cut list").result(timeout=0)
+    assert raised.value.args == ("bad rows", list(range(5_000)))
