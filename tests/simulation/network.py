@@ -157,6 +157,7 @@ class Network:
             self.connections.remove(connection)
             self.server.return_session(connection.session)
             connection.pgconn = NO_SESSION
+            del prepared._by_connection[connection]  # Its plans now belong to the session's next borrower.
 
     def close(self) -> None:
         self.on_commit = lambda processes: None
