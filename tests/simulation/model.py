@@ -216,10 +216,10 @@ class Model:
 
     def fail_over(self, memories: list[object]) -> None:
         """Accept the promoted replica's state as it is."""
-        for family, memory in zip(self.families, memories, strict=True):
-            family.memory = memory
         self.claims_before_failover = set(self.claims)
         self.state = State(self.control.ask("EXECUTE state"))
+        for family, memory in zip(self.families, memories, strict=True):
+            family.fail_over(memory)
         self._loosest = self.state.limits
         self.has_changed_limits = True  # all rows were written again, so their age says nothing
 

@@ -13,3 +13,8 @@ def test_simulation_seeds_pass_and_are_reproducible():
     traces = re.findall(r"seed \d+: (\w+)", done.stdout)
     assert len(set(traces)) == 14
     assert traces[14:] == traces[4::-1]
+
+
+def test_seeds_that_have_found_a_fault_pass():
+    done = simulate("221,237")
+    assert done.returncode == 0, done.stdout + done.stderr

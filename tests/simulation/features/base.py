@@ -34,6 +34,10 @@ class Family:
         """Return the names of further errors with which this run may fail."""
         return ()
 
+    def fail_over(self, memory: Any) -> None:
+        """Return to the memory that matches the promoted replica."""
+        self.memory = memory
+
     def check_commit(self, before: State, after: State) -> Iterable[str]:
         return ()
 

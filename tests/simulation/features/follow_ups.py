@@ -102,6 +102,7 @@ class Memory:
     started: defaultdict[str, dict[str, float]] = field(default_factory=lambda: defaultdict(dict))
     # By run: the labels whose undo has begun, in order.
     undone: defaultdict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
+    undo_attempts: list[tuple[Claim, str]] = field(default_factory=list)  # the same, with their claims
     undo_runs: dict[str, str] = field(default_factory=dict)  # by the run that they undo
     undo_before: dict[str, str] = field(default_factory=dict)  # by handler: the undo of the same end
     # By follow-up: the claims of its run until that ended.
@@ -156,6 +157,14 @@ class FollowUps(Family):
             self.scheduler.wait(lambda: self.model.state.is_at_rest)
         self.world.command(command, statuses, "runA", **options)
 
+    def fail_over(self, memory: Memory) -> None:
+        """Keep the later attempts of an undo whose claim has survived, as they may still be recorded."""
+        lost = self.memory.undo_attempts[len(memory.undo_attempts) :]
+        self.memory = memory
+        for claim, label in lost:
+            if self._is_current(claim):
+                self._note_undo(claim, label)
+
     def check_commit(self, before: State, after: State) -> Iterator[str]:
         memory = self.memory
         for run, label, _ in after.ledger - before.ledger:
@@ -192,15 +201,14 @@ class FollowUps(Family):
             yield from self._built_on_undone_steps(run, after)
 
     def check_attempt(self, attempt: Attempt) -> Iterator[str]:
-        stored = self.model.state.runs.get(attempt.run)
-        is_live_undo = attempt.label.startswith("undo ") and stored and stored.token == attempt.token
+        is_live_undo = attempt.label.startswith("undo ") and self._is_current(attempt.claim)
         if attempt.claim in self.model.claims_before_failover and not is_live_undo:
             return
         if attempt.label.startswith(("charge", "decline", "book", "call_charge")):
             self.memory.started[attempt.run].setdefault(attempt.label, attempt.began_at)
         elif attempt.label.startswith("undo "):
+            self._note_undo(attempt.claim, attempt.label)
             _, label, owner = attempt.label.split()
-            self.memory.undone[owner].append(label)
             run = self.model.state.runs.get(owner)
             if (owner, label) not in self.model.first_calls:
                 yield f"{label} of {owner} is undone, but was never called"
@@ -210,6 +218,16 @@ class FollowUps(Family):
     def check_end(self) -> Iterator[str]:
         for run in self.model.state.runs.values():
             yield from self._missing_undo(run)
+
+    def _is_current(self, claim: Claim) -> bool:
+        run, token = claim
+        stored = self.model.state.runs.get(run)
+        return stored is not None and stored.token == token
+
+    def _note_undo(self, claim: Claim, undo_label: str) -> None:
+        _, label, owner = undo_label.split()
+        self.memory.undone[owner].append(label)
+        self.memory.undo_attempts.append((claim, undo_label))
 
     def _get_started(self, run: Run) -> dict[str, float]:
         started = self.memory.started[run.id]
