@@ -34,7 +34,7 @@ from django_durable.related import Runs
 from django_durable.schedules.declare import schedule
 from django_durable.workflows.runtime.context import StepContext
 
-__version__ = "0.10.0"
+__version__ = "0.11.0"
 
 old_paths.register()
 

@@ -28,14 +28,14 @@ COMMITS = {
     "0.9.0": "5a6696b2",
     "0.10.0": "2203db3b",
 }
-PREVIOUS = "0.9.0"
+PREVIOUS = "0.10.0"
 
 
 @cache
-def extract(release: str, *other_paths: str) -> Path:
+def extract(release: str, *other_paths: str, compiled: bool = True) -> Path:
     """Return a folder with the package and any other paths. Skip the test if the history lacks them.
 
-    The tests share this folder. It is compiled in advance, so that no worker misses its deadline for that.
+    The tests share this folder. By default it is compiled in advance, so that no worker misses its deadline.
     """
     command = ["git", "-C", str(ROOT), "archive", "--format=zip", COMMITS[release], PACKAGE, *other_paths]
     try:
@@ -46,5 +46,6 @@ def extract(release: str, *other_paths: str) -> Path:
     atexit.register(shutil.rmtree, folder)
     with zipfile.ZipFile(io.BytesIO(archive)) as files:
         files.extractall(folder)
-    compileall.compile_dir(folder, quiet=1)
+    if compiled:
+        compileall.compile_dir(folder, quiet=1)
     return folder

@@ -299,7 +299,7 @@ def test_a_fork_requires_the_same_worker_format_version_as_its_original():
 def test_workers_warn_about_a_live_0_1_0_worker_but_not_about_one_of_the_previous_release(worker):
     ExecutorFactory.create(format=1)
     with worker(PREVIOUS), worker(TODAY) as log:
-        assert sorted(Executor.objects.values_list("format", flat=True)) == [1, 9, formats.current()]
+        assert sorted(Executor.objects.values_list("format", flat=True)) == [1, 10, formats.current()]
         until(lambda: "0.1.0" in log.read_text())
     assert PREVIOUS not in log.read_text()
 
