@@ -272,6 +272,7 @@ def render_question(
         "media": admin.media,
         **values,
     }
+    request.current_app = admin.admin_site.name
     return TemplateResponse(request, "admin/durable/workflowstatus/question.html", context)
 
 

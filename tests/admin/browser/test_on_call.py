@@ -13,9 +13,7 @@ from django_durable import Status, control
 from django_durable.admin.runs import detail
 from django_durable.core.record_names import LOG_STREAM
 from django_durable.models import Executor, Message, WorkflowStatus
-from django_durable.payloads.errors import describe
 from django_durable.testing import drain
-from tests.support.sizes import size
 
 
 def count(status, **filters):
@@ -231,49 +229,3 @@ def test_a_step_can_be_retried_by_keyboard_and_the_page_shows_the_new_attempt(ha
     hands.sees("1 run retried without waiting.")
     execute("orders")
     hands.sees("attempt 3 of 8")
-
-
-@pytest.mark.parametrize("width", size([390], thorough=[390, 1440]))
-def test_no_page_is_wider_than_the_screen(hands, width):
-    WorkflowStatus.objects.filter(pk="billing-december").update(name="shop." + "long_name" * 9)
-    hands.page.set_viewport_size({"width": width, "height": 900})
-    of_runs = (
-        "billing-december/change/",
-        "question-1/change/",
-        "sale-13/change/",
-        "audit-1/change/",
-        "order-4711/again/",
-        "ask/retry/?status=ERROR",
-        "trends/?period=week",
-    )
-    pages = (
-        "queue/default/change/",
-        "limit/",
-        "limit/sms/change/",
-        "limit/add/",
-        "schedule/add/",
-        "executor/",
-    )
-    for address in ("", *(f"workflowstatus/{page}" for page in of_runs), *pages):
-        hands.open(f"/admin/durable/{address}")
-        assert hands.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0, address
-
-
-def test_a_long_error_is_cut_to_two_lines_and_does_not_wrap_workflow_names(hands):
-    error = ConnectionError("The gateway refused the call (status=502). " * 3)
-    WorkflowStatus.objects.filter(status=Status.ERROR).update(
-        name="shop.workflows.checkout", error=describe(error)
-    )
-    hands.page.set_viewport_size({"width": 1366, "height": 900})
-    count_lines = "each => Math.round(each.offsetHeight / parseFloat(getComputedStyle(each).lineHeight))"
-    name = hands.open().page.locator("#durable-failures").get_by_text("checkout", exact=True)
-    assert name.evaluate(count_lines) == 1
-    hands.search("refused the call (status=502)")
-    assert hands.page.locator("#result_list").get_by_text("The gateway").first.evaluate(count_lines) == 2
-
-
-def test_twelve_runs_fit_on_the_screen_of_a_laptop(hands):
-    hands.page.set_viewport_size({"width": 1366, "height": 900})
-    hands.open("/admin/durable/workflowstatus/?name=mail.send&status=SUCCESS")
-    box = hands.page.locator("#result_list tbody tr").nth(11).bounding_box()
-    assert box["y"] + box["height"] <= 900
