@@ -33,6 +33,19 @@ SELECT %(name)s || n, %(name)s, %(schedule)s, 'SUCCESS', 'default', 0, 0, 1, 0, 
     at - interval '1 s', at, '[]', 'json', '{}', '{}', false
 FROM generate_series(1, %(count)s) AS n, LATERAL (SELECT now() - n * interval '10 ms' AS at) AS of_row
 """
+# The schedules' occurrences are spread evenly over their interval.
+SCHEDULED = """
+INSERT INTO durable_workflow_status (
+    id, name, schedule_name, status, queue, priority, attempt, max_attempts, claims, created_at, updated_at,
+    started_at, completed_at, input, serialization, attributes, headers, awaited
+)
+SELECT schedule || '-' || n, 'shop.sync', schedule, 'SUCCESS', %(queue)s, 0, 0, 1, 0, at - work, at,
+    at - work, at, '[]', 'json', '{}', '{}', false
+FROM generate_series(1, %(count)s) AS number, generate_series(1, %(runs)s) AS n, LATERAL (
+    SELECT %(prefix)s || number AS schedule, %(work)s::interval AS work,
+        now() - (n - (number - 0.5) / %(count)s) * %(every)s::interval AS at
+) AS of_row
+"""
 
 
 def finished(name="shop.job", *, ago=60, work=1, wait=2, **columns):
@@ -46,6 +59,11 @@ def finished(name="shop.job", *, ago=60, work=1, wait=2, **columns):
 def insert_many(name, count, schedule=None):
     with connection.cursor() as cursor:
         cursor.execute(MANY, {"name": name, "count": count, "schedule": schedule})
+
+
+def insert_schedules(prefix, *, queue="default", work="1 s", **sizes):
+    with connection.cursor() as cursor:
+        cursor.execute(SCHEDULED, {"prefix": prefix, "queue": queue, "work": work, **sizes})
 
 
 def get_jobs(*arguments):
@@ -183,6 +201,28 @@ def test_only_the_busiest_schedules_are_sampled_if_there_are_too_many_scheduled_
     assert jobs["shop.hourly"]["current"]["runs"] == 24
     assert jobs["shop.poll"]["current"]["runs"] == pytest.approx(4000, rel=0.3)
     assert jobs["shop.poll"]["current"]["runs"] % 9 == 0  # Each run that was read stands for nine.
+
+
+@pytest.mark.usefixtures("new_tables")
+def test_similar_schedules_share_a_sample_that_leaves_out_other_queues_and_rare_occurrences(monkeypatch):
+    monkeypatch.setattr(trends_module, "SAMPLE", 500)
+    insert_schedules("customer", count=100, runs=48, every="1 hour")
+    insert_schedules("urgent", count=2, runs=48, every="1 hour", queue="urgent")
+    insert_schedules("full", count=1, runs=9, every="1 day", work="5 hours")
+    report = read_trends("--sample=500")
+    queues = {row["name"]: row["current"] for row in report["queues"]}
+    assert report["current"]["one_in"] == 12  # The other two kinds leave 402 of the 500 runs to 4,800.
+    assert queues["urgent"]["runs"] == 48
+    assert queues["default"]["runs"] == pytest.approx(2400, rel=0.2)
+    assert queues["default"]["working_total"] == queues["default"]["runs"] - 1 + 5 * HOUR
+
+
+@pytest.mark.usefixtures("new_tables")
+def test_runs_before_the_periods_do_not_thin_out_the_sample_of_daily_schedules(monkeypatch):
+    monkeypatch.setattr(trends_module, "SAMPLE", 500)
+    insert_many("shop.busy", 1000)
+    insert_schedules("customer", count=480, runs=6, every="1 day")
+    assert get_jobs("--sample=500", "--period=hour")["shop.sync"]["current"]["runs"] == 20
 
 
 @pytest.mark.slow

@@ -1,8 +1,8 @@
--- Count the runs of each schedule that were created since the time `since`, and up to five older ones, which may have
--- finished after it. The names come from the runs, because a schedule may have been deleted.
+-- Count the runs of each schedule that were created since the time `since`. The names come from the runs, because a
+-- schedule may have been deleted.
 --   indexes    durable_of_schedule
 --   locks      nothing
---   returns    the schedule's name, when the first of these runs was created, and their number
+--   returns    the fields of `runs.trends.ScheduleSize`
 WITH RECURSIVE schedules (name) AS (
     SELECT min(w.schedule_name) FROM durable_workflow_status AS w
     UNION ALL
@@ -10,15 +10,22 @@ WITH RECURSIVE schedules (name) AS (
     FROM schedules
     WHERE schedules.name IS NOT NULL
 )
-SELECT schedules.name, min(runs.created_at) AT TIME ZONE 'UTC', count(*)
+SELECT schedules.name, newest.name, newest.queue, recent.runs, least(recent.first, older.first) AT TIME ZONE 'UTC'
 FROM schedules
 CROSS JOIN LATERAL (
-    SELECT w.created_at FROM durable_workflow_status AS w
+    SELECT w.name, w.queue FROM durable_workflow_status AS w
+    WHERE w.schedule_name = schedules.name
+    ORDER BY w.created_at DESC LIMIT 1
+) AS newest
+CROSS JOIN LATERAL (
+    SELECT count(*) AS runs, min(w.created_at) AS first FROM durable_workflow_status AS w
     WHERE w.schedule_name = schedules.name AND w.created_at >= %(since)s::timestamptz
-    UNION ALL (
+) AS recent
+CROSS JOIN LATERAL (
+    -- These may have finished after `since`.
+    SELECT min(created_at) AS first FROM (
         SELECT w.created_at FROM durable_workflow_status AS w
         WHERE w.schedule_name = schedules.name AND w.created_at < %(since)s::timestamptz
         ORDER BY w.created_at DESC LIMIT 5
-    )
-) AS runs
-GROUP BY schedules.name
+    ) AS last_five
+) AS older
