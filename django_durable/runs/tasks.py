@@ -14,6 +14,7 @@ from typing import Any, ClassVar, Protocol, runtime_checkable
 
 from django.conf import settings
 from django.db import Error, transaction
+from django.utils.translation import gettext_noop
 
 from django_durable.core.adapters import adapters
 from django_durable.core.header_keys import TASK_HEADER
@@ -21,6 +22,12 @@ from django_durable.core.run import Outcome, Run
 from django_durable.core.states import FINAL
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.registry import WorkflowDeclaration, workflows
+
+# The admin and `durable_runs` say this when they ask whether to retry or resume runs.
+TASKS_START_AGAIN = gettext_noop(
+    "A task starts again from its first line, even if it has at_most_once. "
+    "Payments, emails and other effects outside its steps can happen twice."
+)
 
 logger = logging.getLogger("django_durable.tasks")
 

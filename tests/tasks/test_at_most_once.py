@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import threading
 from functools import partial
+from io import StringIO
 
 import pytest
 from asgiref.sync import sync_to_async
@@ -21,6 +22,7 @@ from django_durable import (
     workflow,
 )
 from django_durable.exceptions import InvalidOption, Snooze, TaskInterrupted
+from django_durable.management.base import DurableCommand
 from django_durable.models import Queue
 from django_durable.runs.ownership import Witnesses
 from django_durable.testing import advance, crash_at, drain
@@ -109,6 +111,45 @@ def test_a_command_starts_an_interrupted_task_once_more(enqueue_as, restart):
     restart(run)
     drain()
     assert (work.starts, control.counts(name=run.record.name)[Status.SUCCEEDED]) == (3, 1)
+
+
+def interrupt(enqueue_as):
+    run = enqueue_as("once", work := Work(die))
+    drain()
+    return run, work
+
+
+def fail_once(enqueue_as):
+    run = enqueue_as("once", work := Work(raises(ValueError())))
+    drain()
+    return run, work
+
+
+def cancel_while_running(enqueue_as):
+    run = enqueue_as("once", work := Work(lambda: run.cancel()))
+    drain()
+    return run, work
+
+
+@pytest.mark.parametrize(
+    ("name", "stop"), [("retry", interrupt), ("retry_now", fail_once), ("resume", cancel_while_running)]
+)
+def test_the_admin_warns_that_a_task_starts_again_and_then_starts_it(admin_client, enqueue_as, name, stop):
+    run, work = stop(enqueue_as)
+    question = f"/admin/durable/workflowstatus/ask/{name}/?queue=default"
+    assert "first line" in admin_client.get(question).text
+    admin_client.post(question)
+    drain()
+    assert (run.status, work.starts) == (Status.SUCCEEDED, 2)
+
+
+def test_the_terminal_warns_that_a_task_starts_again_when_it_asks_whether_to_resume(enqueue_as, monkeypatch):
+    run, _work = cancel_while_running(enqueue_as)
+    control.pause("default")
+    monkeypatch.setattr(DurableCommand, "_has_terminal", True)
+    monkeypatch.setattr("sys.stdin", StringIO("y\n"))
+    assert "first line" in command("resume", "--queue=default").partition("[y/N]")[0]
+    assert run.status == Status.QUEUED
 
 
 def test_a_task_whose_worker_is_lost_before_its_first_line_is_still_executed(enqueue_as, monkeypatch):

@@ -42,7 +42,7 @@ from django_durable.runs.caller_context import inheriting_context
 from django_durable.runs.commands import acting_as, end_back_off, lock_allowed, preview, record_activity
 from django_durable.runs.enqueue import copy_turn_headers
 from django_durable.runs.headers import replace_row_keys
-from django_durable.runs.tasks import is_task
+from django_durable.runs.tasks import TASKS_START_AGAIN, is_task
 from django_durable.workflows.calls.children import enqueue_unrecorded
 
 BATCH = 1000  # runs per statement, so that locks are held only briefly
@@ -94,7 +94,7 @@ class RunCommand:
 
     * `name` appears in URLs.
     * `verb` is the operation that a run's state must allow (see `runs.refusals`).
-    * `effect` and `button` are texts for the page that confirms a change of many runs.
+    * `effect`, `warning` and `button` are texts for the page that confirms a change of many runs.
     * `act` performs the command, and returns the ids of the runs that it changed or created.
     """
 
@@ -106,6 +106,7 @@ class RunCommand:
     effect: Any
     button: Any
     act: Callable[[list[str], CommandInput], list[str]]
+    warning: Any = ""
     asks: bool = False  # whether even a single run needs a confirmation
     min_format: int = BULK_COMMAND_FORMAT
 
@@ -138,11 +139,12 @@ COMMANDS = {
             label=gettext_lazy("Retry"),
             done=gettext_lazy("retried"),
             effect=gettext_lazy(
-                "Each run continues from the steps that failed. Steps that succeeded are not repeated, "
+                "Each workflow continues from the steps that failed. Steps that succeeded are not repeated, "
                 "unless they came after the failure and may depend on it, as in an except or finally block."
             ),
             button=ngettext_lazy("Retry %(count)s run", "Retry %(count)s runs", "number"),
             act=lambda ids, given: control.retry(ids),
+            warning=gettext_lazy(TASKS_START_AGAIN),
         ),
         RunCommand(
             name="retry_now",
@@ -156,6 +158,7 @@ COMMANDS = {
             ),
             button=ngettext_lazy("Retry %(count)s run now", "Retry %(count)s runs now", "number"),
             act=lambda ids, given: _record("retry_now", end_back_off(ids, using=routing.current()).changed),
+            warning=gettext_lazy(TASKS_START_AGAIN),
         ),
         RunCommand(
             name="resume",
@@ -163,9 +166,12 @@ COMMANDS = {
             permission="resume_workflow",
             label=gettext_lazy("Resume"),
             done=gettext_lazy("resumed"),
-            effect=gettext_lazy("Each run goes to the end of its queue, and continues where it stopped."),
+            effect=gettext_lazy(
+                "Each run goes to the end of its queue. A workflow continues where it stopped."
+            ),
             button=ngettext_lazy("Resume %(count)s run", "Resume %(count)s runs", "number"),
             act=lambda ids, given: control.resume(ids),
+            warning=gettext_lazy(TASKS_START_AGAIN),
         ),
         RunCommand(
             name="start_now",
@@ -518,6 +524,7 @@ class RunCommands:
             "media": self.admin.media,
             **values,
         }
+        self.request.current_app = self.links.site
         return TemplateResponse(self.request, f"admin/durable/workflowstatus/{template}.html", context)
 
     def _is_plain_task(self) -> bool:

@@ -36,13 +36,14 @@ from django_durable.runs import commands, refusals
 from django_durable.runs.bulk import BatchResult, apply_to_batch
 from django_durable.runs.reasons.causes import Reason, format_error_type
 from django_durable.runs.reasons.waiting import reasons_in_brief
+from django_durable.runs.tasks import TASKS_START_AGAIN
 from django_durable.workflows.calls.base import find_database
 
 COLUMNS = ("workflow", "status", "queue", "age", "error", "id")
 VERBS = {
     "cancel": ("cancelled", "cancel unfinished or quarantined runs"),
     "resume": ("resumed", "resume cancelled and quarantined runs (for a paused queue, see durable_queues)"),
-    "retry": ("retried", "retry failed runs from the step that failed"),
+    "retry": ("retried", "retry workflows from the step that failed, and tasks from their first line"),
     "rewind": ("rewound", "execute finished runs again from a given step"),
     "fork": ("forked", "start copies that continue from a given step"),
     "delete": ("deleted", "delete finished runs and their history"),
@@ -148,7 +149,7 @@ class Command(DurableCommand):
         elif chosen.undone:
             self.confirm(f"Cancel {pluralize(count, 'run')}? {undone}.", options)
         elif count and has_warned:
-            self.confirm(f"Resume {pluralize(count, 'run')}?", options)
+            self.confirm(f"{TASKS_START_AGAIN}\nResume {pluralize(count, 'run')}?", options)
         changed = failed = 0
         with ProgressBar(len(chosen.ids), self.stderr) as progress:
             for ids, alias in chosen.batches():
