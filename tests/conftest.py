@@ -24,6 +24,7 @@ from tests.support.plans import BIG
 from tests.support.scheduling import Shares, is_short
 from tests.support.sizes import IS_THOROUGH
 from tests.support.time_limits import pytest_runtest_makereport, pytest_timeout_set_timer  # noqa: F401
+from tests.support.warm_start import collect_less_often
 
 MAX_PROCESSES = 4
 
@@ -50,12 +51,13 @@ def pytest_report_header() -> str:
 
 
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
-    """Whole folders run on all cores, with one process more, as many tests wait; named files in one.
+    """Use one process more than there are cores, because many tests wait.
 
-    On a server that was given, too: all would share it, and some tests look at all that goes on in theirs.
+    If only files are named, use a single process. Do so on a given server too, because all processes would
+    share it, and some tests look at everything that happens on theirs.
     """
     named = [Path(argument.partition("::")[0]) for argument in config.args]
-    if "SERVER_MADE_FOR" not in os.environ or any(path.is_file() for path in named):
+    if "SERVER_MADE_FOR" not in os.environ or all(path.is_file() for path in named):
         return 0
     return min((os.cpu_count() or 1) + 1, MAX_PROCESSES)
 
@@ -83,6 +85,7 @@ def pytest_collection() -> Generator[None, object, object]:
     finally:
         gc.collect()
         gc.freeze()
+        collect_less_often()
         gc.enable()
 
 

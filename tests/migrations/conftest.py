@@ -54,7 +54,7 @@ class Scratch:
         """Begin a management command under the tests' settings; returns it and the file of its output."""
         log = self.folder / f"{next(_numbers)}.log"
         environment = {"DATABASE_URL": self.url, "DJANGO_SETTINGS_MODULE": "tests.settings"}
-        return WarmProcess(command, environment, log), log
+        return WarmProcess(command, os.environ | environment, log), log
 
     def manage(self, *command: str, **overrides: object) -> str:
         """Run a management command to its end; raises AssertionError with what it said, if it failed."""

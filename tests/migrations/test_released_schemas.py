@@ -36,7 +36,8 @@ call_command("migrate", verbosity=0)
 def migrate_with_release(scratch, release):
     code = MIGRATE.format(database=database(scratch.url))
     environment = {name: value for name, value in os.environ.items() if name != "DJANGO_SETTINGS_MODULE"}
-    subprocess.run([sys.executable, "-c", code], cwd=extract(release), env=environment, check=True)
+    folder = extract(release, compiled=False)
+    subprocess.run([sys.executable, "-c", code], cwd=folder, env=environment, check=True)
 
 
 def test_a_new_database_equals_one_that_was_upgraded_through_every_release(empty, migrated):

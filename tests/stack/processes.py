@@ -15,6 +15,8 @@ from pathlib import Path
 from textwrap import dedent
 
 from tests.support import waiting
+from tests.support.sizes import IS_THOROUGH
+from tests.support.warm_start import WarmProcess
 
 TIMEOUT = 120  # seconds; only a failing test waits that long
 REPOSITORY = Path(__file__).parents[2]
@@ -67,16 +69,19 @@ class Process:
     def __init__(self, arguments, log, **options):
         self.arguments = [str(argument) for argument in arguments]
         self.log = log
-        options.setdefault("stdin", subprocess.DEVNULL)
-        with log.open("ab") as output:
-            self.popen = subprocess.Popen(
+        self.popen = self._start(**options)
+        self.pid = self.popen.pid
+
+    def _start(self, stdin=subprocess.DEVNULL, **options):
+        with self.log.open("ab") as output:
+            return subprocess.Popen(
                 self.arguments,
+                stdin=stdin,
                 stdout=output,
                 stderr=subprocess.STDOUT,
                 start_new_session=True,
                 **options,
             )
-        self.pid = self.popen.pid
 
     @property
     def output(self):
@@ -124,10 +129,19 @@ class Process:
         self.popen.wait()
 
 
+class ForkedPython(Process):
+    """A Python process that is spared the imports of Django and psycopg, and of Celery if it uses that."""
+
+    def _start(self, cwd, env):
+        parent = "celery" if "CELERY" in (cwd / "settings.py").read_text() else "django"
+        return WarmProcess(self.arguments[1:], env, self.log, cwd=cwd, parent=parent)
+
+
 class Project:
     """A Django project in a temporary folder, with `settings.py` and an empty app called `app`.
 
-    Its processes get `environment`, plus the keyword arguments of the method that starts them.
+    Its processes get `environment`, plus the keyword arguments of the method that starts them. Those that
+    only run Django are forked, unless THOROUGH is set or a keyword argument configures the interpreter.
     """
 
     def __init__(self, folder, database_url):
@@ -153,7 +167,10 @@ class Project:
         """Start `python` with these arguments, such as `"-m", "gunicorn", "wsgi"`."""
         log = self.folder / f"process-{len(self.processes)}.log"
         env = os.environ | self.environment | environment
-        self.processes.append(Process([sys.executable, *arguments], log, cwd=self.folder, env=env))
+        runs_django = arguments[0] == "-c" or arguments[:2] == ("-m", "django")
+        is_cold = IS_THOROUGH or any(name.startswith("PYTHON") for name in environment)
+        kind = ForkedPython if runs_django and not is_cold else Process
+        self.processes.append(kind([sys.executable, *arguments], log, cwd=self.folder, env=env))
         return self.processes[-1]
 
     def worker(self, *arguments, **environment):

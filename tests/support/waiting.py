@@ -8,6 +8,7 @@ from typing import TypeVar
 
 LONGEST = 30.0  # seconds; only a failing test waits that long
 GLANCE = 0.02
+LONGEST_PAUSE = 0.25
 
 T = TypeVar("T")
 
@@ -17,10 +18,14 @@ class StillFalse(AssertionError):
 
 
 def until(condition: Callable[[], T], seconds: float = LONGEST, interval: float = GLANCE) -> T:
-    """Wait until the function returns a true value, and return that value."""
-    deadline = time.monotonic() + seconds
+    """Wait until the function returns a true value, and return that value.
+
+    The pauses grow during a long wait, because each call may cost a query or a new connection.
+    """
+    began = time.monotonic()
     while not (result := condition()):
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - began
+        if waited > seconds:
             raise StillFalse(f"{condition} was still false after {seconds:g} s")
-        time.sleep(interval)
+        time.sleep(max(interval, min(waited / 10, LONGEST_PAUSE)))
     return result

@@ -1,8 +1,11 @@
-"""Runs management commands in processes that are forked from one which has loaded Django.
+"""Starts Python processes by forking them from one that has already done their imports.
 
-Loading takes most of the time of a short test, and the kill tests start many workers. A forked process reads
-its own database and `DURABLE` from its environment, and ends as any other Python process does. All share
-one hash seed.
+Importing takes most of the time of a short process, and the tests start thousands. A forked process ends as
+any other Python process does. All that have the same parent share one hash seed.
+
+The parent "project" has loaded the tests' own project. Its children take the arguments of `manage.py`, and
+read only their database and `DURABLE` from their environment. The other parents have only imported libraries,
+so their children can load any project. These take the arguments of `python`, beginning with `-c` or `-m`.
 """
 
 from __future__ import annotations
@@ -16,35 +19,63 @@ import runpy
 import signal
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import cache
 from itertools import count
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 
-PRELOADED = (
-    "django.core.management.commands.migrate",
-    "django.test.utils",
-    "django_durable.management.commands.run_queues",
-    "tests.urls",
+DJANGO = (
+    "django.core.mail",
+    "django.core.management",
+    "django.db.backends.postgresql.base",
+    "django.db.migrations.executor",
+    "django.forms",
+    "django.urls",
+    "django.utils.log",
+    "environ",
 )
+IMPORTS = {  # by parent
+    "project": (
+        "django.core.management.commands.migrate",
+        "django.test.utils",
+        "django_durable.management.commands.run_queues",
+        "tests.urls",
+    ),
+    "django": DJANGO,
+    "celery": (*DJANGO, "celery.app.control", "celery.app.trace", "celery.backends.base", "celery.canvas"),
+}
 _numbers = count()
+_lock = threading.RLock()
 
 
 class WarmProcess:
-    """`manage.py` with these arguments, in a session of its own. It has the methods of a Popen."""
+    """A forked process in a session of its own. It has the methods of a Popen."""
 
-    def __init__(self, arguments: Sequence[str], environment: Mapping[str, str], log: Path) -> None:
+    def __init__(
+        self,
+        arguments: Sequence[str],
+        environment: Mapping[str, str],
+        log: Path,
+        *,
+        cwd: Path | str = ".",
+        parent: str = "project",
+    ) -> None:
         self.arguments = list(arguments)
+        self.parent = parent
         self.returncode: int | None = None
         log.touch()
-        self.pid: int = _ask(arguments=self.arguments, environment=dict(environment), log=str(log))
+        request = {"arguments": self.arguments, "environment": dict(environment), "log": log, "cwd": cwd}
+        self.pid: int = _ask(self.parent, request)
 
     def poll(self) -> int | None:
-        if self.returncode is None:
-            self.returncode = _ask(pid=self.pid)
+        with _lock:  # Only one thread can collect the exit code.
+            if self.returncode is None:
+                self.returncode = _ask(self.parent, {"pid": self.pid})
         return self.returncode
 
     def wait(self, timeout: float = 300) -> int:
@@ -60,36 +91,40 @@ class WarmProcess:
             os.kill(self.pid, number)
 
 
-def _ask(**request: object) -> Any:
-    parent, number = _parent(), next(_numbers)
-    print(json.dumps([number, request]), file=parent.stdin, flush=True)
-    replies = map(json.loads, parent.stdout)
-    return next(reply for replied, reply in replies if replied == number)  # an interrupted test leaves one
+def _ask(name: str, request: dict[str, object]) -> Any:
+    with _lock:
+        parent, number = _start_parent(name), next(_numbers)
+        print(json.dumps([number, request], default=str), file=parent.stdin, flush=True)
+        replies = map(json.loads, parent.stdout)  # An interrupted test leaves an earlier one behind.
+        return next(reply for replied, reply in replies if replied == number)
 
 
 @cache
-def _parent() -> Any:
+def _start_parent(name: str) -> Any:
+    settings = "tests.lifecycle.settings" if name == "project" else ""
     parent = subprocess.Popen(
-        [sys.executable, "-m", __name__],
+        [sys.executable, "-m", __name__, name],
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         text=True,
         cwd=Path(__file__).resolve().parents[2],
-        env={**os.environ, "DJANGO_SETTINGS_MODULE": "tests.lifecycle.settings", "PYTHONUNBUFFERED": "1"},
+        env={**os.environ, "DJANGO_SETTINGS_MODULE": settings, "PYTHONUNBUFFERED": "1"},
         start_new_session=True,  # it outlives a Ctrl-C, to end the processes that are left
     )
     atexit.register(parent.communicate)
     return parent
 
 
-def serve() -> None:
+def serve(name: str) -> None:
     """Answer requests: for a command, the id of its new process; for a process id, its exit code."""
     import django
 
-    django.setup()
-    for name in PRELOADED:
-        importlib.import_module(name)
+    if name == "project":
+        django.setup()
+    for module in IMPORTS[name]:
+        importlib.import_module(module)
     gc.freeze()
+    collect_less_often()
     running: set[int] = set()
     for number, request in map(json.loads, sys.stdin):
         if "pid" in request:
@@ -99,12 +134,18 @@ def serve() -> None:
         elif reply := _fork_a_session():
             running.add(reply)
         else:
-            _run(**request)
+            _prepare(request["environment"], request["log"], request["cwd"])
+            (_run_command if name == "project" else _run_python)(request["arguments"])
             return
         print(json.dumps([number, reply]))
     for pid in running:
         with suppress(ProcessLookupError):
             os.killpg(pid, signal.SIGKILL)
+
+
+def collect_less_often() -> None:
+    """Give the garbage collector the threshold that it has in `run_queues`."""
+    gc.set_threshold(10_000)
 
 
 def _fork_a_session() -> int:
@@ -118,15 +159,20 @@ def _fork_a_session() -> int:
     return pid
 
 
-def _run(arguments: list[str], environment: dict[str, str], log: str) -> None:
+def _prepare(environment: dict[str, str], log: str, cwd: str) -> None:
+    with open(os.devnull) as nothing, open(log, "ab") as output:
+        for file, number in ((nothing, 0), (output, 1), (output, 2)):
+            os.dup2(file.fileno(), number)
+    os.environ.clear()
+    os.environ.update(environment)
+    os.chdir(cwd)
+
+
+def _run_command(arguments: list[str]) -> None:
     from django.core.management import execute_from_command_line
     from django.db import connections
     from django.test.utils import override_settings
 
-    with open(os.devnull) as nothing, open(log, "wb") as output:
-        for file, number in ((nothing, 0), (output, 1), (output, 2)):
-            os.dup2(file.fileno(), number)
-    os.environ.update(environment)
     del sys.modules["tests.settings"], sys.modules["tests.lifecycle.settings"]
     settings = runpy.run_module(os.environ["DJANGO_SETTINGS_MODULE"])
     connections.settings["default"].update(settings["DATABASES"]["default"])
@@ -135,5 +181,17 @@ def _run(arguments: list[str], environment: dict[str, str], log: str) -> None:
     execute_from_command_line()
 
 
+def _run_python(arguments: list[str]) -> None:
+    """Do what the interpreter does with these arguments."""
+    option, target, *rest = arguments
+    sys.orig_argv, sys.argv = [sys.executable, *arguments], [option, *rest]
+    sys.path[:1] = ["" if option == "-c" else os.getcwd(), *os.environ["PYTHONPATH"].split(os.pathsep)]
+    if option == "-m":
+        runpy.run_module(target, run_name="__main__", alter_sys=True)
+    else:
+        main = sys.modules["__main__"] = ModuleType("__main__")
+        exec(compile(target, "<string>", "exec", dont_inherit=True), vars(main))
+
+
 if __name__ == "__main__":
-    serve()
+    serve(sys.argv[1])
