@@ -6,7 +6,12 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.sizes import IS_THOROUGH
+
 TESTS = Path(__file__).resolve().parent
+
+# This is for repetitions and the slowest integrations. If such a test finds a fault, remove its mark.
+only_if_thorough = pytest.mark.skipif(not IS_THOROUGH, reason="runs with THOROUGH=1")
 
 # The slow files and folders, below tests/. Single tests and classes are marked with `pytest.mark.slow`.
 SLOW = (
@@ -168,6 +173,12 @@ SLOW = (
     "workflows/test_control_flow.py",
     "workflows/test_faults.py",
 )
+
+
+def thorough_cases(*cases: object) -> list[object]:
+    """Return parameters that repeat a test, for THOROUGH=1. A case with several values is a tuple."""
+    values = (case if isinstance(case, tuple) else (case,) for case in cases)
+    return [pytest.param(*each, marks=only_if_thorough) for each in values]
 
 
 def wants_slow_tests(config: pytest.Config, path: Path) -> bool:

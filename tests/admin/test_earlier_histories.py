@@ -13,7 +13,7 @@ from django.utils.html import strip_tags
 
 from django_durable.models import WorkflowStatus
 from django_durable.schedules.declare import declared
-from tests.releases.dumps import DUMPS, restored
+from tests.releases.dumps import DUMPS, choose_dumps, restored
 from tests.releases.stored_schedules import declare
 
 
@@ -28,7 +28,7 @@ def pages(dump, client, django_db_blocker):
         yield {id: client.get(reverse("admin:durable_workflowstatus_change", args=[id])) for id in ids}
 
 
-@pytest.mark.parametrize("dump", DUMPS, ids=lambda path: path.stem)
+@pytest.mark.parametrize("dump", choose_dumps("0.1.0"))
 def test_pages_of_runs_from_earlier_releases_show_readable_steps_instead_of_internal_records(dump, pages):
     for id, page in pages.items():
         text = strip_tags(page.text)

@@ -4,7 +4,7 @@ One scenario plays an event for all features at once, with real workers and a se
 the table checks that effects happened as often as the guarantees allow and were undone if they had to be,
 that nothing overlapped, and that the run ended without holding up others.
 
-    pytest tests/combinations                   # runs the whole table
+    THOROUGH=1 pytest tests/combinations        # runs the whole table; by default, only the main events
     python -m tests.combinations "bulk cancel"  # prints the workers' log and the problems of each feature
 
 All of the table belongs to the slow stage. Set `WORKER_POOL` to `prefork` or `threads` to choose how the

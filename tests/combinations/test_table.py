@@ -10,6 +10,26 @@ from functools import cache
 import pytest
 
 from tests.meta.tree import ROOT
+from tests.stages import only_if_thorough
+
+# These events are left to THOROUGH=1. The others are the most common ones, and those that have found faults.
+RARE_EVENTS = (
+    "delete",
+    "delete of a row",
+    "dump and restore",
+    "fork",
+    "key rotation",
+    "killed task process",
+    "lost connection",
+    "open transaction",
+    "paused name",
+    "pruning",
+    "recycling",
+    "run again",
+    "shortage of connections",
+    "TERM to every process",
+    "timeout",
+)
 
 
 @cache
@@ -24,6 +44,8 @@ def get_cells():
     assert listing.returncode == 0, listing.stderr
     for event, feature, reason_to_skip in json.loads(listing.stdout):
         marks = [pytest.mark.skip(reason=f"does not apply: {reason_to_skip}")] if reason_to_skip else []
+        if event in RARE_EVENTS:
+            marks.append(only_if_thorough)
         yield pytest.param(event, feature, marks=marks, id=f"{event}: {feature}")
 
 

@@ -12,6 +12,7 @@ import pytest
 
 from tests.differential.conftest import SETTINGS
 from tests.stack.processes import Project, until
+from tests.stages import thorough_cases
 from tests.support.child_processes import is_gone
 
 pytestmark = pytest.mark.slow
@@ -184,11 +185,13 @@ def stubborn():
     ("way", "ready", "error"),
     [
         ("sleep", "locked", "SystemExit"),
-        ("query", "locked", "SystemExit"),
         ("wait", "child", "SystemExit"),
-        ("send", "sent", "SystemExit"),
-        ("swallow", "locked", "SystemExit"),
-        ("handler", "handling", "ZeroDivisionError"),
+        *thorough_cases(
+            ("query", "locked", "SystemExit"),
+            ("send", "sent", "SystemExit"),
+            ("swallow", "locked", "SystemExit"),
+            ("handler", "handling", "ZeroDivisionError"),
+        ),
     ],
 )
 def test_a_terminated_task_can_clean_up_and_stays_revoked(shop, server, way, ready, error):
@@ -312,7 +315,7 @@ def test_a_flood_of_sigquit_kills_nothing_and_reaches_a_task_that_has_used_an_ev
     assert not any(is_gone(each.pid) for each in processes)
 
 
-@pytest.mark.parametrize("options", [[], ["--processes=2"], ["--preload"]], ids=str)
+@pytest.mark.parametrize("options", [[], *thorough_cases(["--processes=2"], ["--preload"])], ids=str)
 def test_sigquit_shows_where_a_task_is_blocked_and_kills_no_process(shop, options):
     shop.write("app/workflows.py", BLOCKED)
     shop.send("wait_in_c.delay()")
@@ -363,7 +366,9 @@ def test_a_running_task_is_requeued_on_a_forced_shutdown(shop, statuses, options
     assert (statuses(), is_gone(task)) == ({"task": "ENQUEUED"}, True)
 
 
-@pytest.mark.parametrize("options", [[], ["--preload"], ["--preload", "--processes=2"]], ids=str)
+@pytest.mark.parametrize(
+    "options", [["--preload", "--processes=2"], *thorough_cases([], ["--preload"])], ids=str
+)
 def test_no_process_survives_a_killed_worker(shop, options):
     shop.send("wait.delay('busy'); quick.delay()")
     worker = shop.worker("--slots=2", *options)

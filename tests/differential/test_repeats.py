@@ -11,6 +11,7 @@ import pytest
 from tests.differential.conftest import SETTINGS
 from tests.docs.blocks import blocks
 from tests.stack.processes import Project
+from tests.stages import thorough_cases
 
 pytestmark = pytest.mark.slow
 
@@ -50,11 +51,10 @@ def shop(project, server, tmp_path):
     ("pool", "victim"),
     [
         ("prefork", "process"),
-        ("prefork", "worker"),
         ("prefork", "database"),
         ("prefork", "shutdown"),
         ("threads", "worker"),
-        ("threads", "database"),
+        *thorough_cases(("prefork", "worker"), ("threads", "database")),
     ],
 )
 def test_an_interrupted_at_most_once_task_fails_and_can_be_retried_manually(shop, server, pool, victim):

@@ -12,6 +12,7 @@ import psutil
 import pytest
 
 from tests.stack.processes import until
+from tests.stages import only_if_thorough
 
 STARTED = "SELECT pg_postmaster_start_time()"
 STORE = "CREATE TABLE kept AS SELECT 42"
@@ -55,6 +56,7 @@ def test_processes_that_start_together_share_one_private_server(project):
         assert path.stat().st_mode & 0o077 == 0
 
 
+@only_if_thorough
 def test_the_server_stops_if_its_keeper_is_killed_and_starts_for_the_next_connection(project):
     session = project.open_session()
     started = session.ask(STARTED)
@@ -87,11 +89,13 @@ def test_searches_know_the_letters_and_punctuation_of_unicode(project):
     assert project.sql(f"SELECT {', '.join(conditions)}") == "t|t|t|t"
 
 
+@only_if_thorough
 def test_a_machine_without_the_unicode_locale_gets_a_server_too(project):
     project.configure("from django_durable.contrib.embedded import server; server.UNICODE_LOCALE = 'missing'")
     assert project.sql("SELECT upper('é') = 'É'") == "t"
 
 
+@only_if_thorough
 def test_the_first_start_can_be_killed(project):
     first = project.start("migrate")
     first.until(lambda: list(project.folder.glob(".devdb/*/PG_VERSION")))
@@ -99,6 +103,7 @@ def test_the_first_start_can_be_killed(project):
     assert project.sql("SELECT 1") == "1"
 
 
+@only_if_thorough
 @pytest.mark.parametrize("remove", [shutil.rmtree, lambda folder: folder.rename(folder.with_name("aside"))])
 def test_removing_the_folder_of_a_running_server_gives_an_empty_database(project, remove):
     old = project.open_session()
@@ -115,6 +120,7 @@ def test_removing_the_folder_of_a_running_server_gives_an_empty_database(project
     assert new.ask(STARTED) == started
 
 
+@only_if_thorough
 @pytest.mark.parametrize(
     ("name", "content", "advice"),
     [("pg14/PG_VERSION", "14", "DEVDB_BIN"), ("pg18/base/1", "", "Repair"), ("PG_VERSION", "18", "another")],
@@ -128,6 +134,7 @@ def test_data_that_the_server_cannot_read_is_left_alone(project, name, content, 
     assert list(project.folder.glob(".devdb/*/**/*")) == before
 
 
+@only_if_thorough
 def test_a_server_that_cannot_start_shows_its_log(project):
     project.sql("SELECT 1")
     project.stop()
@@ -135,6 +142,7 @@ def test_a_server_that_cannot_start_shows_its_log(project):
     assert "no_such_setting" in project.manage("migrate", exit_code=1)
 
 
+@only_if_thorough
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can leave data that belong to root")
 def test_data_that_belongs_to_root_gives_an_error_that_suggests_chown(project):
     project.write(".devdb/pg18/PG_VERSION", "18")

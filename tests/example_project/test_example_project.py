@@ -11,7 +11,8 @@ import sys
 import pytest
 
 from tests.example_project.project import MANAGE, Shop
-from tests.support.sizes import IS_THOROUGH, size
+from tests.stages import only_if_thorough
+from tests.support.sizes import size
 
 pytestmark = pytest.mark.slow
 
@@ -63,7 +64,7 @@ def test_the_demo_loses_and_duplicates_no_work(shop: Shop) -> None:
     assert_nobody_left(output)
 
 
-@pytest.mark.skipif(not IS_THOROUGH, reason="two whole demos: run with THOROUGH=1")
+@only_if_thorough
 def test_running_the_demo_again_keeps_the_data_from_the_first_time(shop: Shop) -> None:
     shop.run("demo", "--quick")
     again, output = shop.run("demo", "--quick")
@@ -73,6 +74,7 @@ def test_running_the_demo_again_keeps_the_data_from_the_first_time(shop: Shop) -
     assert shop.count("shop_importedrow") == 12_000
 
 
+@only_if_thorough
 def test_a_stalled_demo_gives_up_without_claiming_that_work_was_lost(shop: Shop) -> None:
     assert shop.run("migrate")[0] == 0
     shop.shell("from django_durable import control; control.pause_workflows('shop.import_catalogue')")
@@ -137,7 +139,7 @@ def test_a_demo_that_is_stopped_stops_its_workers(shop: Shop, number: signal.Sig
     assert_nobody_left(seen)
 
 
-@pytest.mark.skipif(not IS_THOROUGH, reason="starts a demo for each case: run with THOROUGH=1")
+@only_if_thorough
 @pytest.mark.parametrize("lines", [1, 8])
 def test_the_demo_exits_silently_when_its_output_pipe_is_closed(shop: Shop, lines: int) -> None:
     complaints = shop.files / "complaints"

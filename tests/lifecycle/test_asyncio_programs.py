@@ -59,5 +59,5 @@ def is_warning(line):
 def test_programs_replay_exactly_although_their_workers_are_killed(start, tmp_path):
     killer = Killer(start)
     trials = Trials(tmp_path, killer.advance, killer.list_warnings)
-    trials.check(choose_programs(range(5000, size(5070, thorough=6000))))
+    trials.check(choose_programs(range(5000, size(5025, thorough=6000))))
     assert len(killer.workers) > 1

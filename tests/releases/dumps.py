@@ -9,9 +9,12 @@ from itertools import count
 from pathlib import Path
 
 import psycopg
+import pytest
 from django.db import connection
 from packaging.version import Version
 from psycopg import sql
+
+from tests.stages import only_if_thorough
 
 DUMPS = sorted(  # oldest first, because tests select releases by their position
     Path(__file__).parent.glob("stored-*.sql"), key=lambda path: Version(path.stem.removeprefix("stored-"))
@@ -20,6 +23,15 @@ NEW_SERVER = (
     "UPDATE durable_workflow_status SET enqueued_xid = pg_current_xact_id() WHERE enqueued_xid IS NOT NULL"
 )
 _numbers = count()
+
+
+def choose_dumps(oldest: str) -> list[object]:
+    """Return the dumps from this release on as parameters. Those in between are left to THOROUGH=1."""
+    dumps = DUMPS[DUMPS.index(Path(__file__).with_name(f"stored-{oldest}.sql")) :]
+    ends = dumps[0], dumps[-1]
+    return [
+        pytest.param(dump, id=dump.stem, marks=[] if dump in ends else only_if_thorough) for dump in dumps
+    ]
 
 
 def _administer(statement: str, *names: str) -> None:

@@ -49,7 +49,7 @@ from tests.releases import (
 )
 from tests.releases import stored_features as features
 from tests.releases.celery_project.scenario import check_finished, play
-from tests.releases.dumps import DUMPS, new_database, restored
+from tests.releases.dumps import DUMPS, choose_dumps, new_database, restored
 from tests.releases.fill import CENTURY, DAY, values
 from tests.releases.stored_schedules import TASKS, asked, confirm, declare
 from tests.releases.stored_workflows import HOUR, Declined, called, keeps
@@ -72,18 +72,18 @@ STATUSES = dict.fromkeys(WAITING, "WAITING") | {"step": "PENDING", "forked": "EN
 STATUSES |= {"branches": "WAITING", "child": "WAITING", "values": "SUCCESS", "fails": "ERROR"}
 STATUSES |= {"parked": "MAX_RECOVERY_ATTEMPTS_EXCEEDED", "cancelled": "CANCELLED", "delayed": "DELAYED"}
 STATUSES |= {"closed": "ENQUEUED", "limited 1": "SUCCESS", "limited 2": "ENQUEUED", "limited 3": "ENQUEUED"}
-since_0_2 = pytest.mark.parametrize("migrated", DUMPS[1:], indirect=True, ids=lambda path: path.stem)
-since_0_3 = pytest.mark.parametrize("migrated", DUMPS[2:], indirect=True, ids=lambda path: path.stem)
-since_0_4 = pytest.mark.parametrize("migrated", DUMPS[3:], indirect=True, ids=lambda path: path.stem)
-since_0_5 = pytest.mark.parametrize("migrated", DUMPS[4:], indirect=True, ids=lambda path: path.stem)
-since_0_6 = pytest.mark.parametrize("migrated", DUMPS[5:], indirect=True, ids=lambda path: path.stem)
-since_0_7 = pytest.mark.parametrize("migrated", DUMPS[6:], indirect=True, ids=lambda path: path.stem)
-since_0_8 = pytest.mark.parametrize("migrated", DUMPS[7:], indirect=True, ids=lambda path: path.stem)
-since_0_9 = pytest.mark.parametrize("migrated", DUMPS[8:], indirect=True, ids=lambda path: path.stem)
-since_0_10 = pytest.mark.parametrize("migrated", DUMPS[9:], indirect=True, ids=lambda path: path.stem)
+since_0_2 = pytest.mark.parametrize("migrated", choose_dumps("0.2.0"), indirect=True)
+since_0_3 = pytest.mark.parametrize("migrated", choose_dumps("0.3.0"), indirect=True)
+since_0_4 = pytest.mark.parametrize("migrated", choose_dumps("0.4.0"), indirect=True)
+since_0_5 = pytest.mark.parametrize("migrated", choose_dumps("0.5.0"), indirect=True)
+since_0_6 = pytest.mark.parametrize("migrated", choose_dumps("0.6.0"), indirect=True)
+since_0_7 = pytest.mark.parametrize("migrated", choose_dumps("0.7.0"), indirect=True)
+since_0_8 = pytest.mark.parametrize("migrated", choose_dumps("0.8.0"), indirect=True)
+since_0_9 = pytest.mark.parametrize("migrated", choose_dumps("0.9.0"), indirect=True)
+since_0_10 = pytest.mark.parametrize("migrated", choose_dumps("0.10.0"), indirect=True)
 
 
-@pytest.fixture(scope="module", params=DUMPS, ids=lambda path: path.stem)
+@pytest.fixture(scope="module", params=choose_dumps("0.1.0"))
 def migrated(request, django_db_blocker) -> Iterator[str]:
     with django_db_blocker.unblock(), restored(request.param) as name:
         with patch.dict(declared):  # migrate deletes the schedules that the code no longer declares
@@ -104,6 +104,7 @@ def _opened(migrated, django_db_blocker, settings, _only_the_declarations_of_the
         yield
 
 
+@pytest.mark.parametrize("migrated", DUMPS, indirect=True, ids=lambda path: path.stem)
 def test_stored_runs_keep_their_statuses_results_and_errors():
     found = {row.id: row.status for row in control.list_workflows(limit=None)}
     assert {id: found[id] for id in STATUSES} == STATUSES
@@ -761,7 +762,6 @@ def test_a_stored_task_with_at_most_once_starts_again_only_on_request(effects, s
     work = partial(call_command, "run_queues", "--burst", "--no-scheduler", "--queue=payouts", "-v0")
     interrupted = ["payout cut off", "payout failed"]
     assert statuses(*interrupted) == ["PENDING", "ERROR"]
-    shift(HOUR)
     work()
     for id in interrupted:
         with pytest.raises(TaskInterrupted):

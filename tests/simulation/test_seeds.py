@@ -16,5 +16,5 @@ def test_simulation_seeds_pass_and_are_reproducible():
 
 
 def test_seeds_that_have_found_a_fault_pass():
-    done = simulate("221,237")
+    done = simulate("221,237,903,3474,6982,16140")
     assert done.returncode == 0, done.stdout + done.stderr

@@ -9,6 +9,7 @@ from typing import Any
 from xdist.scheduler import LoadScopeScheduling
 
 PLANS = re.compile(r"test_plans\.py::.*\[(wheel|system)-")  # a server is loaded once, whatever it is asked
+DUMP = re.compile(r"test_stored_runs\.py::.*(stored-[\d.]+)")  # each is restored and migrated once
 LONG = {  # files whose single tests take longest: none of them is begun while the others have no more to do
     "test_celery_libraries.py",
     "test_claim_limits.py",
@@ -20,6 +21,7 @@ LONG = {  # files whose single tests take longest: none of them is begun while t
     "test_kill_matrix.py",
     "test_example_project.py",
     "test_lost_machines.py",
+    "test_mixed_releases.py",
     "test_production.py",
     "test_programs.py",
     "test_quickstart.py",
@@ -29,6 +31,7 @@ SHARED_SETUP = {  # files with an expensive module fixture, which each process w
     "tests/admin/test_sqlite.py",
     "tests/meta/test_check_skips.py",
     "tests/meta/test_distributions.py",
+    "tests/releases/test_mixed_releases.py",
     "tests/releases/test_program_0_2_databases.py",
     "tests/releases/test_public_names.py",
     "tests/stack/test_deleted_tenants.py",
@@ -41,7 +44,6 @@ SHARED_SETUP = {  # files with an expensive module fixture, which each process w
 }
 # These mostly wait. One process takes them all, while the others keep the cores busy.
 WAITING = (
-    "tests/differential/",
     "tests/lifecycle/test_few_connections.py",
     "tests/lifecycle/test_lost_leases_and_connections.py",
     "tests/lifecycle/test_quarantine.py",
@@ -61,12 +63,14 @@ class Shares(LoadScopeScheduling):  # type: ignore[misc]  # xdist ships no types
             return asked[1]
         if nodeid.startswith(WAITING):
             return "waiting"
+        if nodeid.startswith("tests/differential/"):
+            return "differential"  # These mostly wait too, and share their servers.
         if nodeid.startswith("tests/combinations/"):
             return nodeid.rpartition(": ")[0]  # the event
         if nodeid.startswith("tests/celery_adapter/"):
             return "celery_adapter"  # The adapter is migrated whenever a process enters this folder.
-        if "test_stored_runs.py" in nodeid:
-            return nodeid.rpartition("[")[2]  # the dump
+        if dump := DUMP.search(nodeid):
+            return dump[1]
         file = nodeid.partition("::")[0]
         if file in SHARED_SETUP:
             return file

@@ -1,4 +1,4 @@
-"""How many cases the slowest tests try: more with THOROUGH=1, as in `tox -e thorough`."""
+"""How many cases the slowest tests try: more with THOROUGH=1."""
 
 from __future__ import annotations
 

@@ -48,9 +48,9 @@ def test_a_few_programs_replay_exactly_when_drained(drained):
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_many_programs_replay_exactly_in_a_worker(in_worker):
-    in_worker.check(choose_programs(range(100, size(200, thorough=2100))))
+    in_worker.check(choose_programs(range(100, size(135, thorough=2100))))
 
 
 @pytest.mark.slow
 def test_many_programs_replay_exactly_when_drained(drained):
-    drained.check(choose_programs(range(3000, size(3030, thorough=3500))))
+    drained.check(choose_programs(range(3000, size(3010, thorough=3500))))
