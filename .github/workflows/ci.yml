@@ -1,4 +1,4 @@
-# One job for each stage of .ci/run. This file passes actionlint, but it hasn't run on GitHub yet.
+# One job for each usual stage of .ci/run. This file passes actionlint, but it hasn't run on GitHub yet.
 name: CI
 
 on:
@@ -13,11 +13,20 @@ jobs:
   stage:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ matrix.minutes }}
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, types, docs, package, quick, oldest, newest, slow, stack]
+        include: # Each limit is about twice the stage's time on two slow cores, with its installation.
+          - { stage: lint, minutes: 3 }
+          - { stage: types, minutes: 5 }
+          - { stage: docs, minutes: 3 }
+          - { stage: package, minutes: 3 }
+          - { stage: quick, minutes: 10 }
+          - { stage: oldest, minutes: 5 }
+          - { stage: newest, minutes: 11 }
+          - { stage: slow, minutes: 36 }
+          - { stage: stack, minutes: 11 }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -38,6 +47,7 @@ jobs:
   every-test-has-run:
     needs: stage
     runs-on: ubuntu-24.04
+    timeout-minutes: 3
     steps:
       - uses: actions/checkout@v5
       - uses: actions/download-artifact@v5

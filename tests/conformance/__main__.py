@@ -26,7 +26,7 @@ def main() -> int:
 
 
 def say_not_run(what: str) -> None:
-    sys.stdout.write(f"NOT RUN: {what}. `tox -e conformance` runs all suites.\n")
+    sys.stdout.write(f"NOT RUN: {what}. `.ci/run conformance` runs all suites.\n")
 
 
 def run(settings: str, modules: Iterable[str]) -> int:
