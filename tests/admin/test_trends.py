@@ -11,10 +11,12 @@ import pytest
 from django.contrib.auth.models import Permission, User
 from django.core.management import CommandError
 from django.db import connection
+from django.db.models import F
 from django.urls import reverse
 
 from django_durable import Status, workflow
 from django_durable.admin.runs import trends as trends_page
+from django_durable.models import WorkflowStatus
 from django_durable.runs import trends as trends_module
 from tests.factories import StepFactory, WorkflowFactory
 from tests.support.commands import read_trends, trends
@@ -223,6 +225,19 @@ def test_runs_before_the_periods_do_not_thin_out_the_sample_of_daily_schedules(m
     insert_many("shop.busy", 1000)
     insert_schedules("customer", count=480, runs=6, every="1 day")
     assert get_jobs("--sample=500", "--period=hour")["shop.sync"]["current"]["runs"] == 20
+
+
+@pytest.mark.usefixtures("new_tables")
+def test_a_burst_in_one_period_does_not_thin_out_the_schedules_of_the_other(monkeypatch):
+    monkeypatch.setattr(trends_module, "SAMPLE", 500)
+    insert_many("shop.busy", 1000)
+    insert_schedules("early", count=2000, runs=1, every="1 hour")
+    WorkflowStatus.objects.filter(name="shop.sync").update(
+        **{column: F(column) - timedelta(days=1) for column in ("created_at", "started_at", "completed_at")}
+    )
+    insert_schedules("late", count=5, runs=1, every="1 hour")
+    job = get_jobs("--sample=500")["shop.sync"]
+    assert (job["previous"]["runs"], job["current"]["runs"]) == (pytest.approx(2000, rel=0.2), 5)
 
 
 @pytest.mark.slow
