@@ -75,7 +75,7 @@ def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
 
 
 def retry(ids: Runs) -> list[str]:
-    """Retry failed runs, continuing from the step that failed.
+    """Retry failed runs. A workflow continues from the step that failed, and a task starts again.
 
     Example::
 

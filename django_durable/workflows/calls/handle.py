@@ -249,7 +249,7 @@ class Handle(Generic[R]):
         return self._do("resume", commands.resume, queue=queue)
 
     def retry(self) -> None:
-        """Put a failed run back in its queue, to continue from the step that failed."""
+        """Queue a failed run. A workflow continues from the step that failed, and a task starts again."""
         return self._do("retry", commands.retry)
 
     def steps(self) -> list[RecordedStep]:
