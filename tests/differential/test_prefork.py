@@ -186,9 +186,9 @@ def stubborn():
     [
         ("sleep", "locked", "SystemExit"),
         ("wait", "child", "SystemExit"),
+        ("send", "sent", "SystemExit"),
         *thorough_cases(
             ("query", "locked", "SystemExit"),
-            ("send", "sent", "SystemExit"),
             ("swallow", "locked", "SystemExit"),
             ("handler", "handling", "ZeroDivisionError"),
         ),

@@ -103,7 +103,6 @@ def test_the_first_start_can_be_killed(project):
     assert project.sql("SELECT 1") == "1"
 
 
-@only_if_thorough
 @pytest.mark.parametrize("remove", [shutil.rmtree, lambda folder: folder.rename(folder.with_name("aside"))])
 def test_removing_the_folder_of_a_running_server_gives_an_empty_database(project, remove):
     old = project.open_session()

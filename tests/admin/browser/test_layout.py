@@ -64,6 +64,12 @@ def list_pages():
     ]
 
 
+def find_faults(page):
+    is_too_wide = page.evaluate("document.documentElement.scrollWidth > innerWidth")
+    page.locator("#content details").evaluate_all("all => all.forEach(each => each.open = true)")
+    return page.evaluate(FIND_UNREACHABLE) + ["too wide"] * is_too_wide
+
+
 @pytest.mark.parametrize("width", [390, 1280])
 def test_each_page_fits_the_screen_and_all_its_controls_can_be_clicked(hands, width):
     WorkflowStatus.objects.filter(pk="billing-december").update(name="shop." + "long_name" * 9)
@@ -73,12 +79,15 @@ def test_each_page_fits_the_screen_and_all_its_controls_can_be_clicked(hands, wi
     for address in list_pages():
         assert page.goto(hands.server + address).ok
         assert page.url.endswith(address)
-        if page.evaluate("document.documentElement.scrollWidth - innerWidth") > 0:
-            faults[address] = "too wide"
-        page.locator("#content details").evaluate_all("all => all.forEach(each => each.open = true)")
-        if unreachable := page.evaluate(FIND_UNREACHABLE):
-            faults[address] = unreachable
-    assert faults == {}
+        faults[address] = find_faults(page)
+
+    # The form for a message has its own page only after an error.
+    hands.open_run("question-1").page.locator(".durable-send summary").click()
+    page.get_by_label("Message, as JSON").fill("not JSON")
+    hands.click("button", "Send", within=".durable-send")
+    page.wait_for_url("**/send/")
+    faults["send"] = find_faults(page)
+    assert {address: found for address, found in faults.items() if found} == {}
 
 
 def test_each_tab_leads_to_a_page_with_all_tabs(hands):
