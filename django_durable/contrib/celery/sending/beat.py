@@ -9,6 +9,7 @@ import logging
 from concurrent.futures import Future
 from datetime import UTC, datetime
 from hashlib import sha256
+from types import SimpleNamespace
 from typing import Any
 
 from celery import schedules
@@ -125,20 +126,25 @@ class _Sender(Scheduler):  # type: ignore[misc]
     method.
     """
 
-    def send(self, entry: ScheduleEntry) -> Any:
-        self.outcome: Future[Any] = Future()
+    def send(self, entry: ScheduleEntry) -> str | None:
+        self.outcome: Future[str | None] = Future()
         self.apply_entry(entry)
         return self.outcome.result(timeout=0)
 
-    def apply_async(self, *args: Any, **kwargs: Any) -> None:
-        """Send the task, and save its AsyncResult or the error in `self.outcome` for `send()`.
+    def apply_async(self, *args: Any, **kwargs: Any) -> SimpleNamespace:
+        """Send the task, and save its id or the error in `self.outcome` for `send()`.
 
         Celery's `apply_entry()`, which calls this method, would only log them.
         """
+        task_id = None
         try:
-            self.outcome.set_result(super().apply_async(*args, **kwargs))
+            # A task's own apply_async() may decide to send nothing.
+            task_id = getattr(super().apply_async(*args, **kwargs), "id", None)
         except SchedulingError as error:  # The engine needs the original error to recognize an outage.
             self.outcome.set_exception(error.__context__ or error)
+        else:
+            self.outcome.set_result(task_id)
+        return SimpleNamespace(id=task_id)  # Celery 5.3 reads this attribute in any case.
 
 
 @step(name="send", atomic=True)
@@ -152,8 +158,7 @@ def _send_entry(name: str) -> str | None:
         "celery_beat_task": True,
     }  # a copy, for Sentry to change
     entry.options = {**entry.options, "headers": headers}
-    sent = _Sender(app, lazy=True).send(entry)
-    return getattr(sent, "id", None)  # A task's own apply_async() may decide to send nothing.
+    return _Sender(app, lazy=True).send(entry)
 
 
 def _is_crontab_due(entry: ScheduleEntry) -> bool:
