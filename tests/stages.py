@@ -1,7 +1,12 @@
-"""The two stages of the suite. The slow one runs with `--slow`, or when its files or folders are named."""
+"""Which tests run when.
+
+The slow stage runs with `--slow`, or when its files or folders are named. Repetitions and the slowest
+integrations also need THOROUGH=1. If one of those finds a fault, move it back to the usual run.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
 from pathlib import Path
 
 import pytest
@@ -10,7 +15,6 @@ from tests.support.sizes import IS_THOROUGH
 
 TESTS = Path(__file__).resolve().parent
 
-# This is for repetitions and the slowest integrations. If such a test finds a fault, remove its mark.
 only_if_thorough = pytest.mark.skipif(not IS_THOROUGH, reason="runs with THOROUGH=1")
 
 # The slow files and folders, below tests/. Single tests and classes are marked with `pytest.mark.slow`.
@@ -174,11 +178,53 @@ SLOW = (
     "workflows/test_faults.py",
 )
 
+# The files that need THOROUGH=1. Single tests are marked with `only_if_thorough`.
+THOROUGH = (
+    # Comparisons with Celery's own worker, and the adapter under restarts and with tenants.
+    "differential/test_beside_celery.py",
+    "differential/test_loading_and_logs.py",
+    "differential/test_restarts.py",
+    "differential/test_tenants.py",
+    "differential/test_waits.py",
+    # Whole sites, and real libraries beside features that have faster tests of their own.
+    "stack/test_async_libraries.py",
+    "stack/test_celery_beat.py",
+    "stack/test_celery_libraries.py",
+    "stack/test_deleted_tenants.py",
+    "stack/test_logging.py",
+    "stack/test_model_libraries.py",
+    "stack/test_openai_responses.py",
+    "stack/test_processes.py",
+    "stack/test_production.py",
+    "stack/test_run_logs.py",
+    "stack/test_tenant_requests.py",
+    "stack/test_web_servers.py",
+    # A worker's start from scripts and terminals, each in a project of its own.
+    "worker/test_daily_loop.py",
+    "worker/test_debugger.py",
+    "worker/test_fork_server.py",
+    # Rare conditions of a server, which take long to bring about.
+    "stack/test_logins.py",
+    "stack/test_lost_machines.py",
+    "stack/test_restricted_servers.py",
+    # Earlier releases with their optional libraries and their demos.
+    "example_project/test_earlier_demos.py",
+    "stack/test_agents_across_releases.py",
+    "stack/test_pydantic_across_releases.py",
+)
+
 
 def thorough_cases(*cases: object) -> list[object]:
     """Return parameters that repeat a test, for THOROUGH=1. A case with several values is a tuple."""
     values = (case if isinstance(case, tuple) else (case,) for case in cases)
     return [pytest.param(*each, marks=only_if_thorough) for each in values]
+
+
+def usually_only(usual: Collection[object], cases: Iterable[object]) -> list[object]:
+    """Return the cases as parameters, and leave those that aren't in `usual` to THOROUGH=1."""
+    cases = list(cases)
+    assert all(case in cases for case in usual)
+    return [*usual, *thorough_cases(*(case for case in cases if case not in usual))]
 
 
 def wants_slow_tests(config: pytest.Config, path: Path) -> bool:
@@ -195,12 +241,15 @@ def is_left_out(config: pytest.Config, path: Path) -> bool:
 
 
 def select_stage(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Mark the slow tests, and deselect them unless they were asked for."""
+    """Mark the slow and the thorough tests, and deselect the slow ones unless they were asked for."""
     kept: list[pytest.Item] = []
     deselected: list[pytest.Item] = []
     for item in items:
-        if item.nodeid.removeprefix("tests/").startswith(SLOW):
+        name = item.nodeid.removeprefix("tests/")
+        if name.startswith(SLOW):
             item.add_marker(pytest.mark.slow)
+        if name.startswith(THOROUGH):
+            item.add_marker(only_if_thorough)
         is_wanted = not item.get_closest_marker("slow") or wants_slow_tests(config, item.path)
         (kept if is_wanted else deselected).append(item)
     config.hook.pytest_deselected(items=deselected)

@@ -23,6 +23,7 @@ from django_durable.core.retry import Backoff
 from django_durable.exceptions import StepProcessDied, StepTimeout
 from django_durable.testing import advance, crash_at, drain, fail_step, shift
 from tests.celery_adapter.project import Hooked, add, calls, echo, fail, total
+from tests.stages import usually_only
 from tests.support.crashes import die
 
 commits = pytest.mark.django_db(transaction=True)
@@ -93,7 +94,7 @@ CANVASES = {
 @pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:task_allow_error_cb_on_chord_header")
 @pytest.mark.parametrize("is_executed", [False, True], ids=["request", "response"])
-@pytest.mark.parametrize("name", CANVASES)
+@pytest.mark.parametrize("name", usually_only(["chord"], CANVASES))
 def test_a_canvas_finishes_correctly_if_the_connection_is_lost_at_any_adapter_query(name, is_executed):
     from django_durable.contrib.celery.context import current_attempt
 

@@ -18,6 +18,7 @@ from django_durable.testing import drain, shift
 from tests.benchmarks.pinned import end, hold_snapshot
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.races.stage import held
+from tests.stages import thorough_cases
 from tests.support.reads import count_buffers
 from tests.support.sizes import size
 from tests.testapp.workflows import echo
@@ -131,9 +132,8 @@ def test_a_woken_run_passes_a_new_one_that_an_open_transaction_blocks(claimer, r
 @pytest.mark.parametrize(
     ("limits", "is_pinned", "has_new_runs"),
     [
-        ({}, False, True),
         ({}, True, True),
-        ({"rate_limit": 1000, "rate_period": 1}, True, True),
+        *thorough_cases(({}, False, True), ({"rate_limit": 1000, "rate_period": 1}, True, True)),
         # To start a new run, these would have to count the due runs, which hold their slots.
         ({"fair": True, "concurrency": 1_000_000}, True, False),
     ],

@@ -139,7 +139,6 @@ def test_the_adapter_loads_code_once_and_logs_the_same_lines_as_celery(project, 
         shop.environment["REDIS"] = f"redis://127.0.0.1:{port}"
         theirs = observe(shop, "-m celery --app app worker -c1 -lINFO --without-mingle", r" ready\.")
     with closing(Project(tmp_path / "ours", server.url())) as shop:
-        shop.is_cold = True
         ours = observe(shop, "-m django run_queues --slots=1 --format=json", '"event": "start"')
     assert ours == theirs
     assert ours["loads"] == "loaded\n"

@@ -10,7 +10,6 @@ import pytest
 
 from tests.differential.conftest import SETTINGS
 from tests.stack.processes import Process, Project, find_program, free_port
-from tests.stages import thorough_cases
 
 pytestmark = pytest.mark.slow
 
@@ -61,9 +60,7 @@ def shop(project, server, tmp_path):
         yield shop
 
 
-@pytest.mark.parametrize(
-    ("pool", "time_limit"), [("prefork", None), ("threads", None), *thorough_cases(("threads", 600))]
-)
+@pytest.mark.parametrize(("pool", "time_limit"), [("prefork", None), ("threads", None), ("threads", 600)])
 def test_waiting_for_results_differs_from_celery_only_in_the_intended_ways(on_celery, shop, pool, time_limit):
     shop.write("settings.py", f"CELERY_WORKER_POOL = {pool!r}")
     worker = shop.worker("--slots=1")

@@ -17,6 +17,7 @@ from example_project.database import database
 from tests.docs.blocks import BLOCKS, blocks, commands
 from tests.docs.project_files import PROGRAMS, PYTHONPATH, write_file
 from tests.meta.tree import ROOT
+from tests.stages import usually_only
 
 pytestmark = pytest.mark.slow
 
@@ -77,7 +78,11 @@ def project(tmp_path):
             server.execute(f"DROP DATABASE {name} WITH (FORCE)")
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: Path(page).stem)
+@pytest.mark.parametrize(
+    "page",
+    usually_only(["docs/examples/billing.md", "docs/examples/export.md"], PAGES),
+    ids=lambda page: Path(page).stem,
+)
 def test_all_the_tests_of_an_example_run_and_pass(project, page):
     for line in project.add_example(page):
         assert "WARNINGS" not in project.run(line)  # of the system checks

@@ -7,6 +7,7 @@ import subprocess
 import pytest
 
 from tests.docs.blocks import blocks
+from tests.stages import only_if_thorough
 
 WORKFLOWS = """
 from django_durable import workflow
@@ -39,6 +40,7 @@ class Second(First):
 """
 
 
+@only_if_thorough
 def test_a_worker_and_two_test_runners_work_at_the_same_time(project):
     project.configure(*blocks("py", "docs/installing.md"))
     project.configure("INSTALLED_APPS = ['django_durable', 'shop']")
@@ -73,6 +75,7 @@ def test_loading_the_project_starts_no_server(project):
     assert not (project.folder / ".devdb").exists()
 
 
+@only_if_thorough
 def test_git_ignores_the_data_but_not_other_files_in_the_chosen_folder(project):
     project.configure("del BASE_DIR; DATABASES['default']['OPTIONS'] = {'data_dir': 'var', 'pool': True}")
     project.write("var/notes.txt", "")
@@ -83,6 +86,7 @@ def test_git_ignores_the_data_but_not_other_files_in_the_chosen_folder(project):
     assert status == b"?? var/notes.txt\n"
 
 
+@only_if_thorough
 def test_a_second_database_is_created_in_the_running_server(project):
     name = "Ada's café"
     project.configure(f"DATABASES['other'] = DATABASES['default'] | {{'NAME': {name!r}, 'USER': 'ada'}}")

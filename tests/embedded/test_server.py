@@ -43,6 +43,7 @@ def test_the_server_stops_when_its_last_user_is_killed_and_the_data_stays(projec
     assert project.sql(READ) == "42"
 
 
+@only_if_thorough
 def test_processes_that_start_together_share_one_private_server(project):
     processes = [project.start("dbshell", "--", "-XAtc", STARTED) for _ in range(4)]
     session = project.open_session()
@@ -65,6 +66,7 @@ def test_the_server_stops_if_its_keeper_is_killed_and_starts_for_the_next_connec
     assert session.ask(STARTED) != started
 
 
+@only_if_thorough
 def test_a_crashed_server_recovers_although_another_program_has_its_process_id(project):
     session = project.open_session()
     project.sql(STORE)

@@ -13,13 +13,11 @@ import pytest
 
 from tests.example_project.project import Shop
 from tests.releases.old_code import extract
-from tests.stages import thorough_cases
 
 pytestmark = pytest.mark.slow
 
-# 0.3.0 is the oldest demo with undos, and its failure handler has one step fewer than today's.
 # The list ends at 0.7.0, because `leave_runs.py` imports modules that 0.8.0 renamed.
-RELEASES = ["0.3.0", *thorough_cases("0.1.0", "0.2.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0")]
+RELEASES = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"]
 
 ORDERS = """
     SELECT number, split_part(email, '@', 1), state,

@@ -12,7 +12,6 @@ import pytest
 
 from tests.example_project.project import MANAGE, Shop
 from tests.stages import only_if_thorough
-from tests.support.sizes import size
 
 pytestmark = pytest.mark.slow
 
@@ -117,6 +116,7 @@ assert not missing, missing
 """
 
 
+@only_if_thorough
 def test_a_worker_has_no_warnings_about_the_code_of_any_workflow(shop: Shop) -> None:
     assert shop.run("migrate")[0] == 0
     shop.shell(ENQUEUE_EVERYTHING)
@@ -124,7 +124,8 @@ def test_a_worker_has_no_warnings_about_the_code_of_any_workflow(shop: Shop) -> 
     shop.shell(CHECK_THAT_EVERYTHING_RAN)
 
 
-@pytest.mark.parametrize(("number", "code"), size(STOPS[:1], thorough=STOPS))
+@only_if_thorough
+@pytest.mark.parametrize(("number", "code"), STOPS)
 def test_a_demo_that_is_stopped_stops_its_workers(shop: Shop, number: signal.Signals, code: int) -> None:
     demo = shop.start("demo", "--quick")
     assert demo.stdout is not None

@@ -22,7 +22,7 @@ QUICK_MOMENT = 55  # the only one in the quick stage
     "moment",
     [
         pytest.param(moment, marks=() if moment == QUICK_MOMENT else pytest.mark.slow)
-        for moment in size(MOMENTS[::3], thorough=MOMENTS)
+        for moment in size((1, QUICK_MOMENT), thorough=MOMENTS)
     ],
 )
 def test_killing_a_worker_at_any_moment_loses_and_duplicates_no_work(start, moment):

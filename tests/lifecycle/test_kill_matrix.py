@@ -6,6 +6,7 @@ from collections import Counter
 
 from django_durable import Status, retrieve
 from django_durable.models import EventHistory, Message, StreamEntry, WorkflowStatus
+from tests.stages import only_if_thorough
 from tests.support.waiting import until
 from tests.testapp.matrix_workflows import ASYNC_MOMENTS, MOMENTS, everything, everything_async, helper
 from tests.testapp.models import Ledger, Probe
@@ -27,6 +28,7 @@ def test_each_operation_of_a_workflow_takes_effect_once_if_the_worker_is_killed_
         check(run, moment)
 
 
+@only_if_thorough
 def test_each_operation_of_an_async_workflow_takes_effect_once_if_the_worker_is_killed_during_it(start):
     post = helper.using(id="helper", queue="helpers").enqueue()
     runs = {everything_async.enqueue(post.id, moment).id: moment for moment in ASYNC_MOMENTS}

@@ -8,6 +8,7 @@ import pytest
 
 from tests.stack.processes import Project, until
 from tests.stack.servers import Postgres
+from tests.stages import thorough_cases
 
 pytestmark = pytest.mark.slow
 
@@ -109,7 +110,7 @@ def project(old, tmp_path):
         yield project
 
 
-@pytest.mark.parametrize("copy", [restore_dump, replicate])
+@pytest.mark.parametrize("copy", [restore_dump, *thorough_cases(replicate)])
 def test_each_run_finishes_once_and_in_order_on_a_restored_database(copy, old, new, project):
     def read_notes():
         return {file.stem: file.read_text().splitlines() for file in project.folder.glob("*.txt")}

@@ -12,6 +12,7 @@ import pytest
 from django_durable import Status, control
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.signals import SAME_REQUEST
+from tests.stages import thorough_cases
 from tests.support.waiting import until
 from tests.support.workers import LEASE, are_all, hits, open_gate
 from tests.testapp.lifecycle_workflows import gated, only_gate, six_steps
@@ -80,7 +81,7 @@ def test_a_second_signal_releases_the_runs_at_once(start, number, code):
 @pytest.mark.parametrize("send", [os.kill, os.killpg], ids=["one process", "every process"])
 @pytest.mark.parametrize(
     "arguments",
-    [[], ["--processes=2"], ["--processes=2", "--preload"], ["--processes=1", "--reload"]],
+    [[], ["--processes=2"], *thorough_cases(["--processes=2", "--preload"], ["--processes=1", "--reload"])],
     ids=" ".join,
 )
 def test_a_repeated_signal_lets_runs_finish_and_a_later_one_forces_the_stop(start, send, arguments):
@@ -163,7 +164,9 @@ def python_has_discarded_the_interrupt(worker):
     return re.search("(?s)Exception ignored.*KeyboardInterrupt.*Started worker", worker.lines) is not None
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGHUP], ids=lambda s: s.name)
+@pytest.mark.parametrize(
+    "number", [signal.SIGTERM, *thorough_cases(signal.SIGINT, signal.SIGHUP)], ids=lambda s: s.name
+)
 def test_a_stop_signal_at_any_point_during_startup_ends_the_worker(start, number):
     """Before the command runs, the signal ends the interpreter by its default; then it is the worker's."""
     gated.enqueue("g")

@@ -39,6 +39,7 @@ from tests.releases.mixed.workflows import (
     waits,
 )
 from tests.releases.old_code import PREVIOUS
+from tests.stages import only_if_thorough, thorough_cases
 from tests.support.waiting import until
 from tests.support.workers import database_url
 from tests.testapp.models import Ledger
@@ -127,6 +128,7 @@ def test_workers_of_the_previous_and_current_releases_can_continue_each_others_r
     assert set(entries.values()) == {len(groups)}
 
 
+@only_if_thorough
 def test_release_0_8_finishes_a_retry_unless_it_has_kept_calls(worker, tmp_path):
     is_up = tmp_path / "is up"
     at_once, in_turns = (fan_out.enqueue(str(is_up), slots) for slots in (2, 1))
@@ -163,6 +165,7 @@ def test_a_worker_of_the_previous_release_skips_runs_of_a_newer_format(worker):
     assert {run.result() for run in (woken, *newer)} == {TODAY}
 
 
+@only_if_thorough
 def test_a_worker_of_release_0_6_skips_a_run_that_has_recorded_a_timer(worker):
     run = timed.enqueue()
     drain()
@@ -175,7 +178,8 @@ def test_a_worker_of_release_0_6_skips_a_run_that_has_recorded_a_timer(worker):
     assert run.result() == TODAY
 
 
-@pytest.mark.parametrize("release", ["0.7.0", PREVIOUS])  # 0.7.0 doesn't record that a step has begun.
+# 0.7.0 doesn't record that a step has begun.
+@pytest.mark.parametrize("release", [*thorough_cases("0.7.0"), PREVIOUS])
 def test_a_step_keeps_its_key_and_its_attempts_while_both_releases_take_turns(worker, release):
     run = pay.enqueue()
     with crash_at("pay_provider"), pytest.raises(EndlessDrain):
@@ -192,6 +196,7 @@ def test_a_step_keeps_its_key_and_its_attempts_while_both_releases_take_turns(wo
     assert keys == [keys[0]] * 3
 
 
+@only_if_thorough
 def test_a_worker_of_release_0_7_retries_a_task_that_has_sent_unless_a_retry_sent_something_else(
     worker, settings
 ):
@@ -244,6 +249,7 @@ def test_a_worker_of_release_0_9_leaves_a_task_with_at_most_once_alone(worker, s
     assert [run.result_now for run in kept] == [TODAY] * 2
 
 
+@only_if_thorough
 def test_a_worker_of_release_0_4_skips_a_task_that_needs_a_reused_process(worker, settings):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from tests.releases.mixed.tasks import get_release

@@ -141,11 +141,8 @@ class Project:
     """A Django project in a temporary folder, with `settings.py` and an empty app called `app`.
 
     Its processes get `environment`, plus the keyword arguments of the method that starts them. Those that
-    only run Django are forked, unless a keyword argument configures the interpreter. To test imports or
-    startup, set `is_cold`.
+    only run Django are forked, unless THOROUGH is set or a keyword argument configures the interpreter.
     """
-
-    is_cold = IS_THOROUGH
 
     def __init__(self, folder, database_url):
         self.folder = folder
@@ -171,7 +168,7 @@ class Project:
         log = self.folder / f"process-{len(self.processes)}.log"
         env = os.environ | self.environment | environment
         runs_django = arguments[0] == "-c" or arguments[:2] == ("-m", "django")
-        is_cold = self.is_cold or any(name.startswith("PYTHON") for name in environment)
+        is_cold = IS_THOROUGH or any(name.startswith("PYTHON") for name in environment)
         kind = ForkedPython if runs_django and not is_cold else Process
         self.processes.append(kind([sys.executable, *arguments], log, cwd=self.folder, env=env))
         return self.processes[-1]

@@ -7,10 +7,7 @@ import socket
 import pytest
 
 from tests.stack.processes import Project, until
-from tests.stages import only_if_thorough
 from tests.support.projects import add_celery
-
-pytestmark = only_if_thorough
 
 
 @pytest.fixture

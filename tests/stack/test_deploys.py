@@ -9,6 +9,7 @@ import pytest
 
 from tests.docs.blocks import blocks
 from tests.stack.processes import REPOSITORY
+from tests.stages import usually_only
 from tests.support.projects import add_celery
 
 MODELS = """
@@ -105,7 +106,7 @@ def assert_only_charged(shop):
 
 
 @pytest.mark.parametrize("first", ["migration", "code"])
-@pytest.mark.parametrize("change", CHANGES)
+@pytest.mark.parametrize("change", usually_only(["rename a field"], CHANGES))
 def test_every_order_is_shipped_and_none_is_refunded(shop, change, first):
     model, operation = CHANGES[change]
 
@@ -184,8 +185,9 @@ WORKERS = {
 }
 
 
-@pytest.mark.parametrize("arguments", WORKERS.values(), ids=WORKERS)
-def test_a_running_worker_does_not_need_the_packages_files(shop, arguments):
+@pytest.mark.parametrize("worker_name", usually_only(["command"], WORKERS))
+def test_a_running_worker_does_not_need_the_packages_files(shop, worker_name):
+    arguments = WORKERS[worker_name]
     add_celery(shop)
     shop.write("settings.py", 'TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}')
     shop.write("app/tasks.py", TASKS)

@@ -6,6 +6,8 @@ import sys
 
 import pytest
 
+from tests.stages import thorough_cases
+
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="only on Linux")
 
 SETTINGS = """
@@ -144,7 +146,7 @@ END_SLOW_QUERY = """
 """
 
 
-@pytest.mark.parametrize("route", ["direct", "pool", "pgbouncer"])
+@pytest.mark.parametrize("route", ["pgbouncer", *thorough_cases("direct", "pool")])
 def test_only_jobs_that_may_have_lost_state_to_an_idle_timeout_start_again(
     postgres, project, start_pgbouncer, route
 ):

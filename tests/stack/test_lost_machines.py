@@ -9,7 +9,6 @@ from contextlib import closing
 import pytest
 
 from tests.lifecycle.proxy import Proxy
-from tests.stages import only_if_thorough
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="only on Linux")
 
@@ -112,7 +111,6 @@ def lose_machine_during(names, postgres, shop):
     assert postgres.query("SELECT sold FROM product") == [(1,)] * len(names)
 
 
-@only_if_thorough  # It waits for over a minute.
 def test_the_idle_transactions_of_a_lost_worker_end_on_a_server_with_default_settings(postgres, shop):
     lose_machine_during(["in_atomic_step", "in_task"], postgres, shop)
 

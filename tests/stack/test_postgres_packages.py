@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.stack.servers import Postgres
+from tests.stages import thorough_cases
 
 SITE = """
     INSTALLED_APPS += [f"django.contrib.{name}" for name in ("admin", "auth", "contenttypes", "sessions")]
@@ -169,7 +170,7 @@ def migrated():
     return False
 
 
-@pytest.mark.parametrize("route", ["direct", "pgbouncer"])
+@pytest.mark.parametrize("route", ["pgbouncer", *thorough_cases("direct")])
 def test_a_site_works_with_pghistory_pgtrigger_and_the_zero_downtime_backend(
     postgres, project, start_pgbouncer, route
 ):

@@ -8,6 +8,8 @@ import random
 import psycopg
 import pytest
 
+from tests.stages import usually_only
+
 JOBS = """
     from django.contrib.contenttypes.models import ContentType
     from django.db import connection
@@ -183,7 +185,7 @@ def project(project, postgres):
     return project
 
 
-@pytest.mark.parametrize("setup", SETTINGS)
+@pytest.mark.parametrize("setup", usually_only(["default", "pool", "transaction pooler"], SETTINGS))
 def test_a_job_sees_the_same_session_state_in_a_worker_as_on_a_new_django_connection(
     project, postgres, start_pgbouncer, setup
 ):

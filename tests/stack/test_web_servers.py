@@ -8,9 +8,6 @@ from http.client import HTTPConnection
 import pytest
 
 from tests.stack.processes import free_port
-from tests.stages import only_if_thorough
-
-pytestmark = only_if_thorough
 
 WORKFLOWS = """
     import asyncio, multiprocessing, time

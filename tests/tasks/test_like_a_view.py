@@ -11,6 +11,7 @@ from django.utils import timezone
 from django_durable import control, recv, retrieve, send, send_many, workflow
 from django_durable.models import AppVersion, Message, Queue, WorkflowStatus
 from django_durable.testing import drain, shift
+from tests.stages import thorough_cases
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
@@ -111,7 +112,7 @@ def let_an_hour_pass():
     ("block", "attempts"),
     [
         (nullcontext, ["a", "b"]),  # The retry skips what is done.
-        (nullcontext, ["a", "ab"]),  # It repeats that.
+        *thorough_cases((nullcontext, ["a", "ab"])),  # It repeats that.
         (nullcontext, ["b", "ab"]),  # It has found other work, which comes first.
         (transaction.atomic, ["a", "b"]),
     ],

@@ -85,7 +85,6 @@ def server(tmp_path_factory):
 def project(server, tmp_path):
     server.query("TRUNCATE durable_workflow_status, durable_executor CASCADE")
     with closing(Project(tmp_path, server.url())) as project:
-        project.is_cold = True
         project.write("app/workflows.py", CODE)
         yield project
 

@@ -98,17 +98,16 @@ def test_each_tab_leads_to_a_page_with_all_tabs(hands):
     assert hands.clicks == 7
 
 
-@pytest.mark.parametrize(
-    "page", ["workflowstatus/trends/", "workflowstatus/ask/retry/?status=ERROR", "queue/pauses/"]
-)
-def test_the_breadcrumbs_look_like_those_of_django_and_lead_to_the_overview(hands, page):
-    breadcrumbs = hands.page.locator(".breadcrumbs")
-    hands.open(f"{ADMIN}queue/")
-    usual = breadcrumbs.evaluate(GET_STYLE, "backgroundColor"), breadcrumbs.bounding_box()
-    hands.open(ADMIN + page)
-    assert (breadcrumbs.evaluate(GET_STYLE, "backgroundColor"), breadcrumbs.bounding_box()) == usual
-    hands.click("link", "Durable workflows", within=".breadcrumbs")
-    hands.page.wait_for_url(f"**{ADMIN}")
+def test_the_breadcrumbs_look_like_those_of_django_and_lead_to_the_overview(hands):
+    def describe_breadcrumbs(page):
+        breadcrumbs = hands.open(ADMIN + page).page.locator(".breadcrumbs")
+        return breadcrumbs.evaluate(GET_STYLE, "backgroundColor"), breadcrumbs.bounding_box()
+
+    usual = describe_breadcrumbs("queue/")
+    for page in ("workflowstatus/trends/", "workflowstatus/ask/retry/?status=ERROR", "queue/pauses/"):
+        assert describe_breadcrumbs(page) == usual, page
+        hands.click("link", "Durable workflows", within=".breadcrumbs")
+        hands.page.wait_for_url(f"**{ADMIN}")
 
 
 def test_the_title_of_a_run_is_bold(hands):

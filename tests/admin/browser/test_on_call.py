@@ -14,6 +14,7 @@ from django_durable.admin.runs import detail
 from django_durable.core.record_names import LOG_STREAM
 from django_durable.models import Executor, Message, WorkflowStatus
 from django_durable.testing import drain
+from tests.stages import only_if_thorough
 
 
 def count(status, **filters):
@@ -31,6 +32,7 @@ def execute(queue):
         thread.submit(work).result()
 
 
+@only_if_thorough
 def test_an_operator_sees_the_newest_failures(hands):
     hands.open().click("link", "Failed", within="#durable-statuses")
     newest = WorkflowStatus.objects.filter(status=Status.ERROR).latest("completed_at")
@@ -38,12 +40,14 @@ def test_an_operator_sees_the_newest_failures(hands):
     assert hands.clicks <= 1
 
 
+@only_if_thorough
 def test_the_overview_shows_how_long_runs_wait_and_which_queue_has_no_worker(hands):
     hands.open().sees("No worker serves queue 'videos'.")
     oldest = hands.page.locator("tr:has(th:has-text('reports')) [data-label='Longest wait']").inner_text()
     assert int(oldest.partition(" min")[0]) >= 41
 
 
+@only_if_thorough
 def test_an_operator_sees_why_a_run_is_still_queued(hands):
     hands.open().search("export-next")
     hands.sees("Concurrency limit reached")
@@ -55,6 +59,7 @@ def test_an_operator_sees_why_a_run_is_still_queued(hands):
     assert hands.clicks <= 3
 
 
+@only_if_thorough
 @pytest.mark.parametrize(
     ("term", "found"), [("order=4712", {"order-4712", "order-4712-5"}), ("import-spr", {"import-spring"})]
 )
@@ -73,6 +78,7 @@ def test_an_operator_retries_all_runs_that_failed_in_an_outage(hands):
     assert count(Status.ERROR) == 18 + count(Status.ERROR, name="tickets.sell") == 21
 
 
+@only_if_thorough
 def test_an_operator_retries_only_the_runs_with_a_given_error(hands):
     hands.open().click("link", "Retry ConnectionError of mail.send")
     hands.click("button", "Retry 24 runs")
@@ -93,6 +99,7 @@ def test_an_operator_cancels_many_runs_of_a_paused_queue(hands, monkeypatch):
     assert count(Status.CANCELLED, queue="reports") == 150
 
 
+@only_if_thorough
 def test_an_operator_sees_that_the_worker_of_a_running_run_has_died(hands):
     Executor.objects.update(heartbeat_at=Now() - timedelta(minutes=2), lease_expires_at=Now())
     hands.open().click("link", "Running", within="#durable-statuses")
@@ -100,6 +107,7 @@ def test_an_operator_sees_that_the_worker_of_a_running_run_has_died(hands):
     hands.open_run("export-recovered").sees("losing its worker batch-1")
 
 
+@only_if_thorough
 def test_an_operator_cancels_a_running_run_and_others_see_who_did(hands):
     hands.open().click("link", "Running", within="#durable-statuses")
     hands.click("link", "Cancel export-large")
@@ -111,6 +119,7 @@ def test_an_operator_cancels_a_running_run_and_others_see_who_did(hands):
     hands.sees("Reason: stuck")
 
 
+@only_if_thorough
 def test_an_operator_runs_a_workflow_again_with_corrected_arguments(hands):
     hands.open().click("link", "ago", within="#durable-failures tr:has-text('catalogue.import')")
     hands.sees("Step import_row failed")
@@ -123,6 +132,7 @@ def test_an_operator_runs_a_workflow_again_with_corrected_arguments(hands):
     assert count(Status.ENQUEUED, name="catalogue.import") == 1
 
 
+@only_if_thorough
 def test_an_operator_forks_many_runs_from_an_earlier_step(hands):
     hands.open().click("link", "6", within="#durable-failures", exact=True)
     hands.click("link", "Fork…")
@@ -145,6 +155,7 @@ def test_an_operator_retries_runs_one_by_one_without_leaving_the_list(hands):
     assert count(Status.ENQUEUED, name="mail.send") == 2
 
 
+@only_if_thorough
 def test_an_operator_finds_a_failed_undo_and_retries_it(hands):
     hands.open().click("link", "1 run is affected", within="#durable-needs-you li:has-text('undo')")
     (row,) = hands.list_rows()
@@ -155,12 +166,14 @@ def test_an_operator_finds_a_failed_undo_and_retries_it(hands):
     assert hands.clicks <= 2
 
 
+@only_if_thorough
 def test_an_operator_sees_the_failure_handler_progress_and_predecessor_of_a_run(hands):
     hands.open_run("sale-11").sees("tickets.apologize")
     hands.open_run("audit-1").sees("10 of")
     hands.open_run("entry-3").sees("Run entry-1 goes first.")
 
 
+@only_if_thorough
 def test_an_operator_resumes_a_paused_limit_key_and_pauses_it_again(hands):
     hands.open_run("text-2").click("link", "Edit limit")
     hands.sees("Waiting steps: 4")
@@ -186,6 +199,7 @@ def test_the_run_list_reloads_by_itself_and_keeps_its_scroll_position_after_a_re
     hands.page.wait_for_function("() => scrollY > 300")
 
 
+@only_if_thorough
 def test_an_operator_rejects_the_tool_call_of_an_agent_with_a_reason(hands):
     hands.open_run("question-1").sees("Tool look_up")
     hands.page.get_by_text("Reject…").click()

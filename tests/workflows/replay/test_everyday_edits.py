@@ -28,6 +28,7 @@ from django.core.management import CommandError, call_command
 from django_durable import Status, control
 from django_durable.management.commands import durable_replay
 from django_durable.models import WorkflowStatus
+from tests.stages import usually_only
 from tests.support.sizes import IS_THOROUGH
 from tests.testapp.models import Ledger
 from tests.workflows.replay.everyday_edits import EDITS, NAMES, ORIGINAL, WAITS
@@ -181,7 +182,7 @@ def choose_edits(kind):
     return edits[list(EDITS).index(kind) % 3 :: 3]  # Together, the kinds cover every position.
 
 
-@pytest.mark.parametrize("kind", EDITS)
+@pytest.mark.parametrize("kind", usually_only(["change nothing", "rename", "swap", "add a task"], EDITS))
 def test_each_run_ends_correctly_or_stops_safely_until_the_rollback(deploy, kind):
     failures = []
     for edit in choose_edits(kind):
