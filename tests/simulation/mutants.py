@@ -193,7 +193,7 @@ MUTANTS = {
         in_source(rates._take_start, "] * request.cost}", "]}"), "exceed . starts", ("step_rate",)
     ),
     "wait-keeps-slot": Mutant(
-        in_source(limits.wait_in_body, "+ settings().suspend_after", "+ 5"), "kept its slot", ("step_rate",)
+        in_source(limits.wait_in_body, "+ context.suspend_after", "+ 5"), "kept its slot", ("step_rate",)
     ),
     "wait-costs-attempt": Mutant(
         in_source(call.RecordedStepCall.wait_for_limit, "yield from", "self.failures += 1; yield from"),
