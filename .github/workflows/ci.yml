@@ -26,7 +26,7 @@ jobs:
           - { stage: oldest, minutes: 5 }
           - { stage: newest, minutes: 11 }
           - { stage: slow, minutes: 36 }
-          - { stage: stack, minutes: 11 }
+          - { stage: stack, minutes: 7 }
     steps:
       - uses: actions/checkout@v5
         with:

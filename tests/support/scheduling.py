@@ -17,15 +17,18 @@ LONG = {  # files whose single tests take longest: none of them is begun while t
     "test_cursors.py",
     "test_earlier_demos.py",
     "test_everyday_edits.py",
+    "test_failover.py",
     "test_graceful_restarts.py",
     "test_kill_matrix.py",
     "test_example_project.py",
     "test_lost_machines.py",
     "test_mixed_releases.py",
+    "test_pools.py",
     "test_production.py",
     "test_programs.py",
     "test_quickstart.py",
     "test_released_schemas.py",
+    "test_server.py",
 }
 SHARED_SETUP = {  # files with an expensive module fixture, which each process would otherwise set up again
     "tests/admin/test_sqlite.py",

@@ -117,7 +117,7 @@ class Hands:
         self.page.get_by_text(text).filter(visible=True).first.wait_for()
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="package")
 def incident(django_db_setup: None, django_db_blocker: Any) -> Iterator[dict[str, bytes]]:
     """The contents of each table after workers have executed the incident."""
     before = set(map(id, workflows))
