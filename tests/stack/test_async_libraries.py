@@ -439,9 +439,10 @@ def test_a_waiting_run_survives_that_another_installs_the_task_factory_of_sentry
             quotes = await asyncio.gather(*tasks)
             await arecv()
             unwanted = asyncio.create_task(quote("fedex"))
+            is_wrapped = "sentry_sdk" in unwanted.get_coro().cr_code.co_filename
             unwanted.cancel()
             await asyncio.wait([unwanted])
-            return [*quotes, "Sentry" in unwanted.get_name()]
+            return [*quotes, is_wrapped]
     """)
     check("""
         run = ship.enqueue()
