@@ -12,8 +12,8 @@ import pytest
 from tests.meta.tree import ROOT
 from tests.stages import only_if_thorough
 
-# These events are left to THOROUGH=1. The others are the most common ones, and those that have found faults.
-RARE_EVENTS = (
+# A usual run keeps kills, crashes, deploys, cancels and retries, and the events that have found faults.
+THOROUGH_EVENTS = (
     "delete",
     "delete of a row",
     "dump and restore",
@@ -44,7 +44,7 @@ def get_cells():
     assert listing.returncode == 0, listing.stderr
     for event, feature, reason_to_skip in json.loads(listing.stdout):
         marks = [pytest.mark.skip(reason=f"does not apply: {reason_to_skip}")] if reason_to_skip else []
-        if event in RARE_EVENTS:
+        if event in THOROUGH_EVENTS:
             marks.append(only_if_thorough)
         yield pytest.param(event, feature, marks=marks, id=f"{event}: {feature}")
 
