@@ -43,4 +43,4 @@ def test_a_few_programs_end_as_predicted(trials):
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_many_programs_end_as_predicted(trials):
-    check(trials, range(15, size(100, thorough=3100)))
+    check(trials, range(15, size(50, thorough=3100)))

@@ -6,6 +6,7 @@ import asyncio
 
 from django_durable import wait_first, workflow
 from django_durable.testing import drain
+from tests.stages import usually_only
 
 
 async def with_asyncio_gather(children):
@@ -43,6 +44,7 @@ def with_wait_first(children):
 
 ASYNC_WAYS = [with_asyncio_gather, with_task_group, with_timeouts]
 WAYS = [*ASYNC_WAYS, with_result, with_wait_first]
+SAMPLED_WAYS = usually_only([with_asyncio_gather, with_result], WAYS)
 
 
 def start_parent(way, child, size):

@@ -114,7 +114,7 @@ def let_an_hour_pass():
         (nullcontext, ["a", "b"]),  # The retry skips what is done.
         *thorough_cases((nullcontext, ["a", "ab"])),  # It repeats that.
         (nullcontext, ["b", "ab"]),  # It has found other work, which comes first.
-        (transaction.atomic, ["a", "b"]),
+        *thorough_cases((transaction.atomic, ["a", "b"])),
     ],
     ids=["skipping", "repeating", "reordered", "atomic"],
 )

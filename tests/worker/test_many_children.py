@@ -11,7 +11,7 @@ from django_durable import Status, arecv, control, send, workflow, workflow_id
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.workflows.calls import suspension
-from tests.support.parents import ASYNC_WAYS, WAYS
+from tests.support.parents import ASYNC_WAYS, SAMPLED_WAYS
 from tests.support.waiting import LONGEST, until
 
 pytestmark = pytest.mark.slow
@@ -53,7 +53,7 @@ class Family:
             gate.set()
 
 
-@pytest.fixture(params=WAYS)
+@pytest.fixture(params=SAMPLED_WAYS)
 def family(request, transactional_db):
     family = Family(request.param)
     family.worker.start()

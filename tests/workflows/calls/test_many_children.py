@@ -14,7 +14,7 @@ from django_durable.exceptions import ChildCancelled, ResultTimeout, WorkflowNot
 from django_durable.testing import drain, shift
 from tests.support.parents import (
     ASYNC_WAYS,
-    WAYS,
+    SAMPLED_WAYS,
     start_parent,
 )
 
@@ -31,7 +31,7 @@ def child():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("way", SAMPLED_WAYS)
 def test_the_query_count_of_waking_a_parent_does_not_grow_with_its_children(way, child):
     counts = []
     for size in (35, 70):

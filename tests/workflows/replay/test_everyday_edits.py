@@ -175,11 +175,12 @@ def find_problems(edit, deploy):
 
 
 def choose_edits(kind):
-    """Return all renames, but other edits only at every third position, unless THOROUGH is set."""
+    """Return the edits at every third position and the undetectable ones, unless THOROUGH is set."""
     edits = EDITS[kind]
-    if IS_THOROUGH or kind.startswith("rename") or len(edits) < 3:
+    if IS_THOROUGH or len(edits) < 3:
         return edits
-    return edits[list(EDITS).index(kind) % 3 :: 3]  # Together, the kinds cover every position.
+    sample = edits[list(EDITS).index(kind) % 3 :: 3]  # Together, the kinds cover every position.
+    return [edit for edit in edits if edit in sample or edit.name in UNDETECTABLE]
 
 
 @pytest.mark.parametrize("kind", usually_only(["change nothing", "rename", "swap", "add a task"], EDITS))
