@@ -4,21 +4,25 @@ from __future__ import annotations
 
 import json
 import logging
+import threading
+from datetime import timedelta
 
 import pytest
 from asgiref.sync import sync_to_async
 from django.db import connection
+from django.db.models.functions import Now
 
 from django_durable import control, set_event, sleep, step, workflow
 from django_durable.exceptions import InvalidOption, Snooze
+from django_durable.models import WorkflowStatus
 from django_durable.runs.ownership import Witnesses
-from django_durable.testing import advance, drain
+from django_durable.testing import advance, drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.services import strays
 from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
 from tests.support.run_page import page
-from tests.support.waiting import until
+from tests.support.waiting import LONGEST, until
 from tests.tasks.pauses import pause_own_task
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
@@ -171,3 +175,19 @@ class TestForOperators:
     def test_the_filter_takes_only_a_boolean(self):
         with pytest.raises(InvalidOption, match="was_interrupted"):
             control.list_workflows(was_interrupted="yes")
+
+
+@pytest.mark.parametrize(("task_name", "error"), [("ordinary", None), ("once", "TaskInterrupted")])
+def test_a_task_that_a_shutdown_cuts_off_does_not_expire(enqueue_as, task_name, error):
+    has_begun, may_end = threading.Event(), threading.Event()
+    run = enqueue_as(task_name, lambda context: has_begun.set() or may_end.wait(LONGEST))
+    WorkflowStatus.objects.update(expires_at=Now() + timedelta(hours=1))
+    worker = BackgroundWorker(slots=1, shutdown_timeout=0.05, no_scheduler=True)
+    worker.start()
+    assert has_begun.wait(LONGEST)
+    worker.stop()
+    may_end.set()
+    shift(7200)
+    drain()
+    assert run.status == ("ERROR" if error else "SUCCESS")
+    assert not error or error in run.record.error
