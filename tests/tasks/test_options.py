@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import FrozenInstanceError
+from dataclasses import FrozenInstanceError, replace
 from datetime import timedelta
 from typing import Any
 from unittest import mock
@@ -13,6 +13,7 @@ import pytest
 from django_durable import sleep, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
+from django_durable.tasks import DurableBackend
 from django_durable.testing import drain, shift
 
 contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
@@ -202,3 +203,27 @@ def test_celery_style_calls_raise_errors_with_a_hint(jobs):
         jobs.add.delay(1)
     with pytest.raises(TypeError, match="did you mean 'expires_in'"):
         jobs.add.using(expires=60)
+
+
+class TenantBackend(DurableBackend):
+    def enqueue(self, task, args, kwargs):
+        return super().enqueue(task, args, {**kwargs, "tenant": "acme"})
+
+
+class StrictBackend(DurableBackend):
+    def validate_task(self, task):
+        super().validate_task(task)
+
+
+@pytest.mark.parametrize(("backend", "warnings"), [(TenantBackend, ["durable.W020"]), (StrictBackend, [])])
+def test_the_system_check_warns_that_some_calls_skip_an_overridden_enqueue(backend, warnings):
+    assert [problem.id for problem in backend("default", {}).check()] == warnings
+
+
+def test_a_task_that_is_declared_with_an_id_warns_at_each_enqueue(jobs, monkeypatch, caplog):
+    jobs.add.using(id="one-call").enqueue(1)
+    assert "using(id" not in caplog.text
+    # Django's own decorator passes any option to the task's class.
+    monkeypatch.setattr(jobs, "add", replace(jobs.add, id="report"))
+    assert [jobs.add.enqueue(1).id for _ in range(2)] == ["report", "report"]
+    assert caplog.text.count("using(id") == 2
