@@ -87,6 +87,7 @@ SLOW = (
     "models/test_loaded_runs.py",
     "several_databases/",
     "testing/test_databases.py",
+    "testing/test_environment.py",
     # Two connections, with each order of their statements forced.
     "races/",
     # Random inputs, and long tables of cases.
@@ -148,6 +149,7 @@ SLOW = (
     "runs/test_erasure.py",
     "runs/test_fingerprints.py",
     "runs/test_fork_and_rewind_of_branches.py",
+    "runs/test_order.py",
     "runs/test_refusals.py",
     "runs/test_reused_ids.py",
     "runs/test_turns.py",
