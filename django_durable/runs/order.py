@@ -1,0 +1,36 @@
+"""Keeps runs that take turns in their order when a command enqueues several of them again."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from typing import Any
+
+from django_durable.core.header_keys import TURN_HEADER
+from django_durable.database.statements import is_storable
+from django_durable.models.workflow import WorkflowStatus
+from django_durable.runs.ids import IDS_PER_QUERY
+
+
+def sort_by_turn(ids: Sequence[str], using: str) -> list[str]:
+    """Return the ids, with the runs of each ordered key in the order in which they were first enqueued.
+
+    Those runs swap places only with each other, so all other runs keep the given order.
+    """
+    if len(ids) < 2:
+        return list(ids)
+    keys: dict[str, str] = {}
+    ranks: dict[str, tuple[Any, ...]] = {}
+    runs = WorkflowStatus.objects.using(using).filter(headers__has_key=TURN_HEADER).order_by()
+    for start in range(0, len(ids), IDS_PER_QUERY):
+        rows = runs.filter(pk__in=filter(is_storable, ids[start : start + IDS_PER_QUERY]))
+        for pk, key, created_at, parent_step in rows.values_list(
+            "pk", f"headers__{TURN_HEADER}", "created_at", "parent_step"
+        ):
+            keys[pk] = key
+            # The runs of one statement share their time. Their ids ascend, and child 2 precedes child 10.
+            ranks[pk] = (created_at, parent_step or 0, len(pk), pk)
+    lines: dict[str, list[str]] = defaultdict(list)
+    for pk in sorted((each for each in ids if each in keys), key=ranks.__getitem__, reverse=True):
+        lines[keys[pk]].append(pk)
+    return [lines[keys[each]].pop() if each in keys else each for each in ids]
