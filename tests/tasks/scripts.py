@@ -17,3 +17,8 @@ def call(context, name):
 @task(**RETRIED)
 async def acall(context, name):
     return await functions[name](context.attempt)
+
+
+@task
+def echo(value):
+    return value

@@ -1,6 +1,9 @@
 from __future__ import annotations
 
-from django_durable import __version__, recv, send
+from pathlib import Path
+from uuid import UUID
+
+from django_durable import __version__, recv, retrieve, send
 from django_durable.tasks import task
 from tests.releases.mixed.workflows import TOPICS, book, once
 
@@ -28,3 +31,23 @@ def relay(context, attempts):
     if context.attempt < len(attempts):
         raise ConnectionError
     return __version__
+
+
+@task(unique=True, name="mixed.tidy")
+def tidy(key):
+    return __version__
+
+
+@task
+def ask_to_tidy(number):
+    return tidy.enqueue(UUID(int=number)).id
+
+
+@task
+def delegate(path):
+    """Wait for a part and then for a message. The part's id is stored, as the previous release requires."""
+    if not Path(path).exists():
+        Path(path).write_text(get_release.enqueue().id)
+    release = retrieve(Path(path).read_text()).result()
+    recv()
+    return [release, __version__]
