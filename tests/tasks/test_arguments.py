@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
 from importlib import import_module
 
 import pytest
@@ -35,3 +36,18 @@ def test_only_dropped_values_cause_a_warning(echo, caplog, value, stored, warnin
     assert echo.enqueue(value).args == [stored]
     assert echo.enqueue(value=value).kwargs == {"value": stored}
     assert caplog.text.count("dict(data.lists())") == 2 * warnings
+
+
+class Label(str):
+    code = "required"
+
+
+class Score(float):
+    pass
+
+
+def test_a_subclass_of_a_string_or_number_becomes_plain_unless_it_can_be_stored(echo):
+    result = echo.enqueue({Label("name"): [Label("Required."), Score(0.5), HTTPStatus.OK]})
+    ((key, values),) = result.args[0].items()
+    assert [key, *values] == ["name", "Required.", 0.5, 200]
+    assert list(map(type, [key, *values])) == [str, str, float, HTTPStatus]
