@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import time
 from configparser import ConfigParser
 from fnmatch import fnmatch
 from unittest.mock import Mock
@@ -9,9 +10,10 @@ from django.contrib.auth.models import User
 from django.core.management import get_commands
 from django.db import transaction
 
-from django_durable import retrieve
+from django_durable import control, gather, retrieve
 from django_durable.tasks.contract import InvalidTask
 from django_durable.testing import advance, assert_not_enqueued, drain, enqueued
+from django_durable.worker.in_web_server import BackgroundWorker
 from tests.docs.blocks import blocks, commands_to_run
 from tests.support.crashes import DieOnce
 
@@ -128,3 +130,21 @@ def test_the_options_of_the_backend_apply_to_every_task(page, settings):
     page.export_orders.enqueue(7)
     advance(60)
     assert page.exports.write.call_count == 3
+
+
+@pytest.mark.django_db(transaction=True)
+def test_failed_payouts_that_are_retried_together_make_one_transfer(page):
+    payout = page.Payout.objects.get.return_value
+    page.bank.transfer.side_effect = ConnectionError
+    for _ in range(3):
+        page.pay_out.enqueue(7)
+        drain()
+    page.bank.transfer = Mock(side_effect=lambda *_: time.sleep(0.2))
+    runs = control.retry(control.list_workflows(status="failed"))
+    worker = BackgroundWorker(slots=3, poll_interval=0.05)
+    worker.start()
+    try:
+        gather(*runs)
+    finally:
+        worker.stop()
+    assert (len(runs), payout.state, page.bank.transfer.call_count) == (3, "done", 1)
