@@ -1,5 +1,4 @@
 -- Delay a run for a retry or a snooze, or because this worker lacks its code. The claim token must match.
--- A run whose body began has started in time, so its expires_at is cleared. A run that did not begin keeps it.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      the row
 --   returns    the id; nothing if the run was superseded
@@ -8,9 +7,8 @@ SET status = 'DELAYED', delay_until = clock_timestamp() + %(delay)s::interval, u
     seq = CASE WHEN %(keeps_position)s THEN w.seq END, attempt = w.attempt + %(failures)s,
     claims = greatest(w.claims - %(forgiven)s, 0), claim_seq = NULL, started_at = NULL, error = %(error)s,
     failed_attempts = CASE WHEN %(failures)s > 0 THEN {{failed_attempts}} ELSE w.failed_attempts END,
-    expires_at = CASE WHEN w.id = ANY(%(unstarted)s::text[]) THEN w.expires_at END,
     headers = CASE WHEN %(may_begin_again)s THEN w.headers - 'begun' ELSE w.headers END,
-    {{unclaimed_columns}}, {{restored_if_unstarted}}
+    {{unclaimed_columns}}, {{restored_if_unstarted}}, {{expiry_if_never_begun}}
 FROM (VALUES (%(seconds)s::float8)) AS execution (seconds)
 WHERE w.id = %(id)s AND w.claim_token = %(token)s AND w.id <> ALL({{skipped}})
 RETURNING w.id
