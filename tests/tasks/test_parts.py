@@ -12,7 +12,7 @@ from django.utils import timezone
 from django_durable import Status, aretrieve, control, gather, retrieve, wait_first
 from django_durable.exceptions import DurableError
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.testing import drain
+from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.crashes import DieOnce
 from tests.support.waiting import LONGEST, until
@@ -37,8 +37,8 @@ def tomorrow(part):
 def start_worker():
     workers = []
 
-    def start_worker(**options):
-        workers.append(BackgroundWorker(slots=1, poll_interval=0.05, no_scheduler=True, **options))
+    def start_worker(slots=1, **options):
+        workers.append(BackgroundWorker(slots=slots, poll_interval=0.05, no_scheduler=True, **options))
         workers[-1].start()
         return workers[-1]
 
@@ -105,6 +105,30 @@ def test_a_task_that_starts_again_does_not_take_one_result_for_another(enqueue_t
 
     die_once.then_run(enqueue_task(whole))
     assert results == {"a": "a", "b": "b"}
+
+
+@pytest.mark.parametrize("is_ready", [False, True])
+def test_after_a_retry_each_part_has_its_own_result_and_timeout(enqueue_task, part, start_worker, is_ready):
+    results = {}
+
+    def whole(attempt):
+        for name in [each for each in "abc" if each not in results]:
+            id = part.enqueue(name).id
+            if is_ready:  # The task doesn't have to wait for this part.
+                until(WorkflowStatus.objects.filter(pk=id, status=Status.SUCCESS).exists)
+            results[name] = retrieve(id).result(timeout=60)
+            if name == "a":
+                raise SystemExit
+
+    run = enqueue_task(whole)
+    worker = start_worker(slots=2)
+    until(lambda: run.status == Status.ERROR)
+    worker.stop()
+    shift(3600)
+    run.retry()
+    start_worker(slots=2)
+    run.result(LONGEST)
+    assert results == {"a": "a", "b": "b", "c": "c"}
 
 
 def test_a_part_with_an_id_lets_the_task_be_suspended(enqueue_task, tomorrow, start_worker, caplog):
