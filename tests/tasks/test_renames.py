@@ -74,6 +74,12 @@ def test_a_call_joins_the_run_that_waits_under_the_former_name(deploy, options, 
     assert renamed.enqueue(key).id != first.id
 
 
+@pytest.mark.parametrize("options", UNIQUE, ids=str)
+def test_a_call_joins_the_run_that_was_enqueued_before_the_task_got_a_name(deploy, options):
+    first = deploy("export", **options).enqueue(7)
+    assert deploy("export", name=uuid4().hex, **options).enqueue(7).id == first.id
+
+
 def test_an_id_that_was_used_under_the_former_name_returns_its_run(deploy):
     deploy("export").using(id="event-1").enqueue(7)
     drain()
