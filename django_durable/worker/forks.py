@@ -10,6 +10,7 @@ import os
 import signal
 import sys
 import traceback
+import warnings
 from collections.abc import Callable
 from typing import NoReturn
 
@@ -67,7 +68,10 @@ class ForkedProcess:
         self.returncode: int | None = None
         _flush_streams()
         with fork_signals.enabled():  # The child starts with the default signal handlers.
-            self.pid = os.fork()
+            with warnings.catch_warnings():
+                # The thread that counts signals is harmless here, and other threads get their own warning.
+                warnings.filterwarnings("ignore", "This process .* is multi-threaded", DeprecationWarning)
+                self.pid = os.fork()
             if not self.pid:
                 _run_child(function, stdin)
 
