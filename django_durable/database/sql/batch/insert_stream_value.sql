@@ -1,6 +1,7 @@
 -- Append a value to a run's stream, or close the stream, and record the call. Closing a closed stream changes nothing.
 -- The batch has locked the run, so positions cannot collide.
 --   indexes    durable_stream_entry_pkey, durable_step_output_pkey
+--   planner    no sorts
 --   locks      the rows it inserts
 --   returns    one row; nothing if a value cannot be appended because the stream is closed
 WITH {{new_call}}, last AS MATERIALIZED (

@@ -1,6 +1,7 @@
 -- Find the oldest message that a run has not received on any of the topics.
 -- ANY and ORDER BY rule out the primary key, as in update_message_received.
 --   indexes    durable_message_unread, durable_workflow_status_pkey
+--   planner    no sorts
 --   locks      nothing
 --   returns    its topic and id; nothing if there is none, or if the run `ended` had ended before it was sent
 SELECT oldest.topic, oldest.id

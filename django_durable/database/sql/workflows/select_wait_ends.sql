@@ -1,6 +1,7 @@
 -- Find out when waits ended. Each is for a `message` of the topic `key`, the `event` `key`, or the `result` of the run `id`.
 -- ANY and ORDER BY rule out the primary key of messages, as in update_message_received.
 --   indexes    durable_message_unread, durable_event_pkey, durable_workflow_status_pkey
+--   planner    no sorts
 --   locks      nothing
 --   returns    a Unix time for each wait, in the given order; null if it isn't over
 SELECT extract(epoch FROM CASE c.kind
