@@ -36,7 +36,7 @@ from django.db import transaction
 from django_durable import send, set_event, step, workflow
 from django_durable.core import durations
 from django_durable.core.cron import Cron
-from django_durable.exceptions import InvalidOption, PayloadUnreadable, ReferenceLost
+from django_durable.exceptions import InvalidOption, PayloadUnreadable, ReferenceLost, UnknownModel
 from django_durable.payloads import errors, serializer
 from django_durable.testing import drain
 from tests.fuzz import watch
@@ -53,7 +53,10 @@ def read_payload(text):
 def read_error(text):
     assert all(type(part) is str for part in errors.summary(text))
     for in_body in (False, True):
-        error = serializer.decode_error(text, in_body=in_body)
+        try:
+            error = serializer.decode_error(text, in_body=in_body)
+        except UnknownModel:  # A set fetches the rows that it refers to.
+            continue
         assert isinstance(error, BaseException)
         serializer.encode_error(
             error

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import platform
 import subprocess
 import sys
 from pathlib import Path
@@ -14,7 +15,8 @@ from django.core.management import CommandError, call_command
 from django_durable import workflow
 from django_durable.exceptions import PayloadUnreadable
 from django_durable.management.export import run_document
-from django_durable.payloads.serializer import decode
+from django_durable.payloads.serializer import decode, decode_error
+from tests.fuzz import watch
 from tests.support.sizes import size
 from tests.support.workers import database_url
 
@@ -39,6 +41,26 @@ def test_decoders_handle_fuzzed_input_safely():
 def test_an_invalid_stored_time_zone_raises_payload_unreadable(zone):
     with pytest.raises(PayloadUnreadable, match="zone"):
         decode(json.dumps({"$": "datetime", "v": {"iso": "2027-01-01T00:00", "zone": zone}}), "json")
+
+
+def restore_with(**state):
+    whole = {"class": "builtins:ValueError", "args": [], "state": state}
+    return decode_error(json.dumps({"type": "builtins:ValueError", "message": "", "whole": whole}))
+
+
+def describe_object(path, *arguments):
+    return {"class": path, "call": False, "new": arguments, "state": None, "items": [], "pairs": []}
+
+
+def test_a_stored_error_cannot_hold_a_named_tuple_that_starts_a_process():
+    assert type(restore_with(host=describe_object("platform:uname_result")).host) is not platform.uname_result
+
+
+def test_restoring_an_error_does_not_iterate_over_an_object_in_it():
+    watch.faults.clear()
+    with watch.watching():
+        restore_with(args=describe_object("tests.fuzz.watch:CanaryData"))
+    assert "call of __iter__" not in watch.faults
 
 
 @workflow(name="fuzz.nothing")
