@@ -7,7 +7,9 @@ from collections.abc import Sequence
 from typing import Any
 
 from django_durable.core.header_keys import TURN_HEADER
+from django_durable.database.querysets import unindexed
 from django_durable.database.statements import is_storable
+from django_durable.models.queue import Turn
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.runs.ids import IDS_PER_QUERY
 
@@ -34,3 +36,14 @@ def sort_by_turn(ids: Sequence[str], using: str) -> list[str]:
     for pk in sorted((each for each in ids if each in keys), key=ranks.__getitem__, reverse=True):
         lines[keys[pk]].append(pk)
     return [lines[keys[each]].pop() if each in keys else each for each in ids]
+
+
+def reorder_turns(ids: Sequence[str], using: str) -> None:
+    """Sort the places of ordered runs that this transaction has enqueued again in several statements."""
+    # An undo or a failure handler has a negative position, which keeps it in front.
+    turns = Turn.objects.using(using).filter(unindexed(state="waiting", position__gt=0), workflow_id__in=ids)
+    places = list(turns.order_by("position").values_list("workflow_id", "key", "position"))
+    in_order = sort_by_turn([run for run, _key, _position in places], using)
+    for (previous, key, position), run in zip(places, in_order, strict=True):
+        if run != previous:
+            Turn.objects.using(using).filter(workflow_id=run, key=key).update(position=position)

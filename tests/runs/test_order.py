@@ -84,6 +84,13 @@ def test_the_retry_of_a_parent_keeps_the_order_of_its_children(receiver):
     assert receiver.receive() == EVENTS
 
 
+def test_children_that_are_retried_through_their_parent_stay_before_a_later_run(receiver):
+    later = receiver.deliver.enqueue("later")
+    drain()
+    control.retry([later, *control.list_workflows(name="parent")])
+    assert receiver.receive() == [*EVENTS, "later"]
+
+
 @pytest.mark.parametrize("verb", ["retry", "fork"])
 @pytest.mark.parametrize("by_id", [False, True])
 def test_the_command_keeps_the_order_across_batches(receiver, verb, by_id):
