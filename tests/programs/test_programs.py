@@ -16,6 +16,8 @@ from tests.support.sizes import size
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
+ONCE_FAILED = (1045, 2937)  # seeds
+
 
 @pytest.fixture
 def trials(tmp_path, settings, caplog):
@@ -43,4 +45,4 @@ def test_a_few_programs_end_as_predicted(trials):
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_many_programs_end_as_predicted(trials):
-    check(trials, range(15, size(50, thorough=3100)))
+    check(trials, sorted({*range(15, size(50, thorough=3100)), *ONCE_FAILED}))

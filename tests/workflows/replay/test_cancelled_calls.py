@@ -8,7 +8,7 @@ from threading import Event
 
 import pytest
 
-from django_durable import Status, arecv, control, send, step, workflow
+from django_durable import Status, apatch, arecv, control, send, step, workflow
 from django_durable.core.record_names import GIVEN_UP
 from django_durable.models import Message, StepOutput
 from django_durable.workflows.runtime import cancellations
@@ -149,6 +149,31 @@ def test_a_replay_raises_unexpected_step_if_another_step_replaces_a_cancelled_on
     assert run.status == Status.ERROR
     assert "UnexpectedStep" in run.record.error
     assert "patient" in run.record.error
+
+
+def test_a_cancelled_patch_does_not_send_the_replay_to_the_old_code(drain):
+    answers = []
+
+    async def patched():
+        answers.append(await apatch("new"))
+
+    @workflow
+    async def hasty():
+        busy = asyncio.create_task(blocking.acall())  # It has the thread that would record the patch.
+        while not calls:
+            await asyncio.sleep(0)
+        task = asyncio.create_task(patched())
+        await asyncio.sleep(0)
+        task.cancel()
+        await asyncio.wait([busy, task])
+        return [task.cancelled(), await arecv("end")]
+
+    run = hasty.enqueue()
+    drain()
+    send(run.id, "end", "end")
+    drain()
+    assert run.result(timeout=0) == [True, "end"]
+    assert not answers
 
 
 def test_a_message_that_arrives_after_a_recv_was_cancelled_goes_to_the_next_recv(drain, die_once):
