@@ -17,13 +17,20 @@ from types import MethodType, ModuleType
 from typing import Any, Self
 
 from asgiref.sync import sync_to_async
-from django.db import Error, connections
+from django.db import DEFAULT_DB_ALIAS, Error, connections
 from django.db.models import Model, QuerySet
 
 from django_durable import compat
 from django_durable.database import tenants
 from django_durable.exceptions import PayloadUnreadable
-from django_durable.payloads.baselines import IMMUTABLE
+from django_durable.payloads.baselines import (
+    IMMUTABLE,
+    Baseline,
+    copy_values,
+    get_baseline,
+    peek,
+    set_baseline,
+)
 from django_durable.payloads.model_labels import find_model, get_model
 from django_durable.payloads.model_references import (
     Reference,
@@ -153,9 +160,29 @@ class AttemptInstances:
             compare_with_rows(self.list_changed_rows())
         return value
 
-    def list_changed_rows(self) -> list[ChangedRow]:
+    def list_changed_rows(self) -> list[WantedRow]:
         """Return the rows whose instances have changes that `save()` hasn't stored."""
-        return [ChangedRow(draft, names) for draft in self._drafts if (names := draft.list_changed_fields())]
+        rows: list[WantedRow] = [
+            ChangedRow(draft, names) for draft in self._drafts if (names := draft.list_changed_fields())
+        ]
+        for related in self._find_loaded_relations():
+            baseline = get_baseline(related._state)
+            if baseline is not None and (names := baseline.list_changed_fields(vars(related))):
+                rows.append(ChangedRelation(related, baseline, names))
+        return rows
+
+    def _find_loaded_relations(self) -> Iterable[Model]:
+        """Return the related objects that the attempt has loaded. Later steps receive them too."""
+        found: dict[int, Model] = {}
+        states = [draft.state for draft in self._drafts]
+        while states:
+            for related in peek(states.pop().fields_cache).values():
+                if not issubclass(type(related), Model) or id(related) in found or get_draft(related):
+                    continue
+                if related.pk is not None and not related._state.adding:
+                    found[id(related)] = related
+                    states.append(related._state)
+        return found.values()
 
     def _load_all(self) -> None:
         drafts = [draft for draft in self._drafts if draft.is_stale]
@@ -260,7 +287,28 @@ class ChangedRow:
         self.receive = draft.note_stored
 
 
-def compare_with_rows(changed: list[ChangedRow]) -> None:
+class ChangedRelation:
+    """The row of a related object that an attempt has loaded, and then changed or refreshed."""
+
+    def __init__(self, instance: Model, baseline: Baseline, names: list[str]) -> None:
+        self.model = type(instance)
+        self.key = instance.pk
+        self.using = instance._state.db or DEFAULT_DB_ALIAS
+        self.tenants = baseline.tenants
+        self.deferred = frozenset(instance.get_deferred_fields())
+        self._instance = instance
+        self._baseline = baseline
+        self._names = names
+
+    def receive(self, row: Model | None) -> None:
+        if row is not None:
+            stored = copy_values(row, vars(row), self._names)
+            set_baseline(
+                self._instance._state, self._baseline.with_equal_values(stored, vars(self._instance))
+            )
+
+
+def compare_with_rows(changed: list[WantedRow]) -> None:
     """Fetch these rows, because their changes may have been saved through other instances or by raw SQL."""
     for rows in _group_by_source(changed):
         model = rows[0].model

@@ -307,6 +307,11 @@ def test_steps_do_the_same_with_instances_as_with_ids():
     compare_with_oracle(range(size(8, thorough=24)), execute_ready=drain)
 
 
+@pytest.mark.parametrize("seed", [1466])
+def test_a_seed_that_has_found_a_fault_passes(seed):
+    compare_with_oracle(range(seed, seed + 1))
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(100, size(200, thorough=3100), 100))
 def test_steps_in_a_worker_do_the_same_with_instances_as_with_ids(first):
