@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import time
 
 import pytest
 
@@ -38,8 +39,14 @@ def test_the_admin_and_durable_runs_show_the_progress_of_a_run_that_processes_ro
     assert "progress: 20 %" in told
 
 
-def test_the_admin_counts_pauses_between_batches_of_rows_as_waiting_time(admin_client, visit):
-    run = visit.enqueue()
+@pytest.mark.parametrize("replay_time", [0, 0.1], ids=["quick replay", "replay slower than the batches"])
+def test_the_admin_counts_pauses_between_batches_of_rows_as_waiting_time(admin_client, visit, replay_time):
+    @workflow
+    def prepare_and_visit():
+        time.sleep(replay_time)
+        visit.declaration.function()
+
+    run = prepare_and_visit.enqueue()
     for _ in range(4):
         drain()
         shift(600)

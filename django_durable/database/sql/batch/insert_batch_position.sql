@@ -1,7 +1,8 @@
 -- Save the position of in_batches(), and delete the record of failed attempts for the batch that has just finished.
 -- `started_at` is moved forward so that `completed_at - started_at` is the total working time, without pauses.
+-- The first batch after a suspension keeps it before the new claim, or the admin would take that claim for the first.
 -- The last batch also deletes the run's selection, if it has one.
---   indexes    durable_step_output_pkey, durable_stream_entry_pkey, durable_queue_pkey
+--   indexes    durable_step_output_pkey, durable_stream_entry_pkey, durable_queue_pkey, durable_workflow_status_pkey
 --   locks      the rows it writes
 --   returns    one row, which says whether the run's queue is paused
 WITH {{own_run}}, saved AS (
@@ -13,7 +14,14 @@ WITH {{own_run}}, saved AS (
     FROM owned
     ON CONFLICT (workflow_id, step) DO UPDATE
         SET output = excluded.output, completed_at = excluded.completed_at,
-            started_at = excluded.started_at - make_interval(secs => extract(epoch FROM s.completed_at - s.started_at))
+            started_at = least(
+                excluded.started_at - make_interval(secs => extract(epoch FROM s.completed_at - s.started_at)),
+                (
+                    SELECT CASE WHEN w.started_at > s.completed_at THEN w.started_at - interval '1 microsecond' END
+                    FROM durable_workflow_status AS w
+                    WHERE w.id = %(id)s::text
+                )
+            )
 ), attempts AS (
     DELETE FROM durable_step_output AS s
     WHERE s.workflow_id = (SELECT owned.id FROM owned) AND s.step = %(attempts_step)s::int
