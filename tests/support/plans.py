@@ -274,6 +274,7 @@ LOAD_STARTS = """
 INSERT INTO durable_rate_start (bucket, started_at)
 SELECT E'limit\\x1fk' || mod(i, 400), now() - i * interval '1 second' FROM generate_series(1, 50000) AS i
 """
+# With fewer messages and stream entries, PostgreSQL never chose the bad plans for them.
 LOAD_WHAT_HANGS = (
     """
     INSERT INTO durable_schedule (
@@ -294,7 +295,7 @@ LOAD_WHAT_HANGS = (
     """,
     """
     INSERT INTO durable_message (workflow_id, topic, payload, serialization, sent_at)
-    SELECT 'ended' || i / 5, 't', '1', 'json', now() FROM generate_series(1, {rows}) AS i
+    SELECT 'ended' || i / 5, 't', '1', 'json', now() FROM generate_series(1, 100000) AS i
     """,
     """
     INSERT INTO durable_event (workflow_id, key, value, serialization, updated_at)
@@ -309,7 +310,7 @@ LOAD_WHAT_HANGS = (
         workflow_id, key, position, step, value, serialization, closes, written_at
     )
     SELECT 'ended' || i / 5, 'log', i % 5, i % 5, '1', 'json', false, now()
-    FROM generate_series(1, {rows}) AS i
+    FROM generate_series(1, 100000) AS i
     """,
 )
 
