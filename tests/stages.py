@@ -182,18 +182,16 @@ SLOW = (
 
 # The files that need THOROUGH=1. Single tests are marked with `only_if_thorough`.
 THOROUGH = (
-    # Comparisons with Celery's own worker, and the adapter under restarts and with tenants.
+    # Comparisons with Celery's own worker, and the adapter under restarts.
     "differential/test_beside_celery.py",
     "differential/test_loading_and_logs.py",
     "differential/test_restarts.py",
-    "differential/test_tenants.py",
     "differential/test_waits.py",
     # Whole sites, and real libraries beside features that have faster tests of their own.
     "stack/test_async_libraries.py",
     "stack/test_celery_beat.py",
     "stack/test_celery_libraries.py",
     "stack/test_deleted_tenants.py",
-    "stack/test_logging.py",
     "stack/test_model_libraries.py",
     "stack/test_openai_responses.py",
     "stack/test_processes.py",
@@ -201,14 +199,10 @@ THOROUGH = (
     "stack/test_run_logs.py",
     "stack/test_tenant_requests.py",
     "stack/test_web_servers.py",
-    # A worker's start from scripts and terminals, each in a project of its own.
-    "worker/test_daily_loop.py",
+    # A worker under a debugger, in a terminal.
     "worker/test_debugger.py",
-    "worker/test_fork_server.py",
     # Rare conditions of a server, which take long to bring about.
-    "stack/test_logins.py",
     "stack/test_lost_machines.py",
-    "stack/test_restricted_servers.py",
     # Earlier releases with their optional libraries and their demos.
     "example_project/test_earlier_demos.py",
     "stack/test_agents_across_releases.py",

@@ -91,7 +91,6 @@ def test_searches_know_the_letters_and_punctuation_of_unicode(project):
     assert project.sql(f"SELECT {', '.join(conditions)}") == "t|t|t|t"
 
 
-@only_if_thorough
 def test_a_machine_without_the_unicode_locale_gets_a_server_too(project):
     project.configure("from django_durable.contrib.embedded import server; server.UNICODE_LOCALE = 'missing'")
     assert project.sql("SELECT upper('é') = 'É'") == "t"

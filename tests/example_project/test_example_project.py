@@ -11,7 +11,7 @@ import sys
 import pytest
 
 from tests.example_project.project import MANAGE, Shop
-from tests.stages import only_if_thorough
+from tests.stages import only_if_thorough, thorough_cases
 
 pytestmark = pytest.mark.slow
 
@@ -140,8 +140,7 @@ def test_a_demo_that_is_stopped_stops_its_workers(shop: Shop, number: signal.Sig
     assert_nobody_left(seen)
 
 
-@only_if_thorough
-@pytest.mark.parametrize("lines", [1, 8])
+@pytest.mark.parametrize("lines", [1, *thorough_cases(8)])
 def test_the_demo_exits_silently_when_its_output_pipe_is_closed(shop: Shop, lines: int) -> None:
     complaints = shop.files / "complaints"
     with complaints.open("wb") as stderr:
