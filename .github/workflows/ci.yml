@@ -17,16 +17,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include: # Each limit is about twice the stage's time on two slow cores, with its installation.
+        include: # Each limit is about twice the stage's time on two cores, with its installation.
           - { stage: lint, minutes: 3 }
-          - { stage: types, minutes: 5 }
+          - { stage: types, minutes: 4 }
           - { stage: docs, minutes: 3 }
           - { stage: package, minutes: 3 }
-          - { stage: quick, minutes: 10 }
-          - { stage: oldest, minutes: 5 }
-          - { stage: newest, minutes: 11 }
-          - { stage: slow, minutes: 36 }
-          - { stage: stack, minutes: 7 }
+          - { stage: quick, minutes: 6 }
+          - { stage: oldest, minutes: 4 }
+          - { stage: newest, minutes: 8 }
+          - { stage: slow, minutes: 26 }
+          - { stage: stack, minutes: 5 }
     steps:
       - uses: actions/checkout@v5
         with:
