@@ -274,7 +274,7 @@ LOAD_STARTS = """
 INSERT INTO durable_rate_start (bucket, started_at)
 SELECT E'limit\\x1fk' || mod(i, 400), now() - i * interval '1 second' FROM generate_series(1, 50000) AS i
 """
-# With fewer messages and stream entries, PostgreSQL never chose the bad plans for them.
+# There are always 100,000 messages and stream entries. With 25,000, the tests have missed bad plans.
 LOAD_WHAT_HANGS = (
     """
     INSERT INTO durable_schedule (

@@ -1,6 +1,7 @@
 -- Save the position of in_batches(), and delete the record of failed attempts for the batch that has just finished.
 -- `started_at` is moved forward so that `completed_at - started_at` is the total working time, without pauses.
--- The first batch after a suspension keeps it before the new claim, or the admin would take that claim for the first.
+-- At the first batch after a suspension, it stays earlier than the new claim. Otherwise, the admin would assume that
+-- the run had been in the queue until that claim.
 -- The last batch also deletes the run's selection, if it has one.
 --   indexes    durable_step_output_pkey, durable_stream_entry_pkey, durable_queue_pkey, durable_workflow_status_pkey
 --   locks      the rows it writes
