@@ -12,6 +12,7 @@ from tests.support.waiting import GLANCE
 from tests.workflows.replay.asyncio_trials import Trials, choose_programs
 
 LIFETIMES = (0.2, 1.5)  # the range of seconds for which a worker executes runs
+KILLS = 3  # at least
 
 
 class Killer:
@@ -59,5 +60,7 @@ def is_warning(line):
 def test_programs_replay_exactly_although_their_workers_are_killed(start, tmp_path):
     killer = Killer(start)
     trials = Trials(tmp_path, killer.advance, killer.list_warnings)
-    trials.check(choose_programs(range(5000, size(5025, thorough=6000))))
-    assert len(killer.workers) > 1
+    programs = choose_programs(range(5000, size(5025, thorough=6000)))
+    # A fast machine can finish all the programs within one worker's lifetime.
+    while len(killer.workers) <= KILLS:
+        trials.check(programs)

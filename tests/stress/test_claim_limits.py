@@ -22,7 +22,7 @@ from tests.stress.claimers import Crew, Ran, most_at_once, most_starts, prepare_
 from tests.support.queue_world import Row, load_rows
 from tests.support.sizes import size
 
-SECONDS = float(os.environ.get("CLAIM_SECONDS", size(3, thorough=8)))
+SECONDS = float(os.environ.get("CLAIM_SECONDS", size(5, thorough=8)))
 CLAIMERS = size(6, thorough=10)
 KEYS = [f"key{number:02}" for number in range(20)]
 RATED = KEYS[:4]
