@@ -363,11 +363,8 @@ def test_a_retry_reverts_the_messages_events_and_stream_writes_of_dropped_steps(
         return recv("advice", timeout=0)
 
     shop.broken = {"charge"}
-    waiting = body.using(id="given", delay=3600).enqueue()
+    waiting = body.using(id="given", max_attempts=1).enqueue()
     send("given", "stay calm", "advice")
-    waiting.cancel()
-    WorkflowStatus.objects.filter(pk="given").update(max_attempts=1)
-    waiting.resume()
     again_from(waiting, shop)
     assert waiting.result() == "stay calm"
     assert [entry.value for entry in StreamEntry.objects.order_by("position")] == ['"whole"']

@@ -69,7 +69,7 @@ def test_a_cancelled_run_releases_its_claim_and_deduplication_id_once_its_code_s
         free_slot(Fence(run.id, columns_of(run.id)["cancelled_claim"]))
     row = columns_of(run.id)
     held = ("line", "group_line", "enqueued_xid", "claim_token", "executor_id", "claim_seq")
-    also_held = ("deduplication_id", "delay_until", "wake_at", "wait_topic")
+    also_held = ("deduplication_id", "wake_at", "wait_topic")
     assert {name: row[name] for name in (*held, *also_held)} == dict.fromkeys((*held, *also_held))
     assert row["completed_at"] is not None
     assert "not wanted" in row["error"]

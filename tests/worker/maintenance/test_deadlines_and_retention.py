@@ -69,7 +69,7 @@ class TestDeadlines:
         run = WorkflowFactory.create(status=status, expires_at=ago(1))
         assert cancel_overdue("default").expired == (run.id,)
         run.refresh_from_db()
-        assert (run.status, run.line, run.delay_until) == (Status.CANCELLED, None, None)
+        assert (run.status, run.line) == (Status.CANCELLED, None)
 
     @pytest.mark.parametrize("status", [Status.PENDING, Status.WAITING])
     def test_a_started_run_does_not_expire(self, db, status):

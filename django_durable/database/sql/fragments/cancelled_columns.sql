@@ -4,7 +4,9 @@ status = 'CANCELLED', error = %(error)s, completed_at = clock_timestamp(),
     claim_seq = CASE WHEN w.executor_id IS NOT NULL THEN w.claim_seq END,
     cancelled_claim = coalesce(w.claim_token, w.cancelled_claim), claim_token = NULL,
     last_executor = coalesce(w.executor_id, w.last_executor),
-    deduplication_id = NULL, delay_until = NULL, wake_at = NULL, wait_topic = NULL,
+    deduplication_id = NULL, wake_at = NULL, wait_topic = NULL,
+    -- A resume waits for the run's start time, but not for the delay after an error.
+    delay_until = CASE WHEN w.error IS NULL THEN nullif(w.delay_until, {{awaiting_turn}}) END,
     -- what the run was waiting for, for its page
     wait_topics = CASE
         WHEN w.status <> 'WAITING' THEN NULL

@@ -1,9 +1,10 @@
--- Enqueue ended or queued runs at a new position, and reset their counters.
+-- Enqueue runs at a new position. Ended runs start afresh, with new counters and without a deadline or an expiry.
+-- Runs that are queued already only change their place.
 --   indexes    durable_workflow_status_pkey
 --   locks      the rows, which the transaction has already locked
---   returns    id of each run, and its previous error, status, started_at and completed_at
+--   returns    id of each run, and its previous error, status, started_at, completed_at and delay_until
 WITH chosen AS MATERIALIZED (
-    SELECT w.id, w.error, w.status, w.started_at, w.completed_at
+    SELECT w.id, w.error, w.status, w.started_at, w.completed_at, w.delay_until, w.status = 'ENQUEUED' AS is_queued
     FROM durable_workflow_status AS w
     WHERE w.id = ANY(%(ids)s::text[])
 ), entering AS MATERIALIZED (
@@ -20,16 +21,20 @@ WITH chosen AS MATERIALIZED (
     ) AS ordered
 )
 UPDATE durable_workflow_status AS w
-SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue), claims = 0, attempt = 0,
-    deadline = (
+SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue),
+    claims = CASE WHEN is_queued THEN w.claims ELSE 0 END,
+    attempt = CASE WHEN is_queued THEN w.attempt ELSE 0 END,
+    failed_attempts = CASE WHEN is_queued THEN w.failed_attempts END,
+    expires_at = CASE WHEN is_queued THEN w.expires_at END,
+    deadline = CASE WHEN is_queued THEN w.deadline ELSE (
         SELECT p.deadline
         FROM durable_workflow_status AS p
         WHERE %(of_parents)s AND p.id = w.parent_id AND w.deadline IS NOT NULL
-    ),
-    expires_at = NULL, started_at = NULL, completed_at = NULL, output = NULL, error = NULL, failed_attempts = NULL,
-    wake_at = NULL, wait_topic = NULL,
-    -- an operator may repeat a step that refuses repeats, but not by merely moving its run to another queue
-    headers = CASE WHEN w.status = 'ENQUEUED' THEN w.headers ELSE w.headers - 'begun' END,
+    ) END,
+    error = CASE WHEN is_queued THEN w.error END,
+    -- an operator may repeat a step that refuses repeats
+    headers = CASE WHEN is_queued THEN w.headers ELSE w.headers - 'begun' END,
+    started_at = NULL, completed_at = NULL, output = NULL, wake_at = NULL, wait_topic = NULL,
     -- a run whose cancelled body still executes keeps counting toward limits; another queue needs a new claim number
     claim_seq = CASE
         WHEN w.executor_id IS NULL THEN NULL
@@ -38,4 +43,4 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue), claims = 0, atte
     END
 FROM entering
 WHERE w.id = ANY(ARRAY[entering.id])
-RETURNING w.id, entering.error, entering.status, entering.started_at, entering.completed_at
+RETURNING w.id, entering.error, entering.status, entering.started_at, entering.completed_at, entering.delay_until
