@@ -436,7 +436,8 @@ def continue_as_new(*args: Any, **kwargs: Any) -> NoReturn:
     """Restart the current run with these arguments and an empty history, keeping its id.
 
     Use this in long-lived runs, because every replay reads the whole history. The run keeps its unread
-    messages, its events, its streams and its deadline. Its steps get new idempotency keys.
+    messages, its events, its streams and its deadline. Its steps get new idempotency keys, and keys such as
+    `limit_key="user:{user_id}"` are filled in from the new arguments.
 
     Example::
 
@@ -601,7 +602,7 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
             "If the workflow has a parameter named `options`, pass it positionally."
         )
     options = options or Options()
-    if checked in workflows:  # This doesn't import a task, whose module the caller may want to avoid.
+    if workflows.has_imported(checked):
         options = workflows.get(checked).fill_options_by_name(options, args, kwargs)
     return children.enqueue(checked, options, (args, kwargs), title="enqueue_by_name()")
 

@@ -46,6 +46,11 @@ class Schedule(Settable):
     options = models.JSONField(
         default=dict, blank=True, db_comment="Options of each run, as using() takes them; lengths in seconds"
     )
+    inherited = models.JSONField(
+        null=True,
+        editable=False,
+        db_comment="Of a task: its decorator's options when the row was written",
+    )
     catch_up = models.TextField(_("catch up"), choices=CatchUp.choices, default=CatchUp.LATEST)
     jitter = models.DurationField(_("jitter"), null=True, blank=True)
     paused_at = models.DateTimeField(null=True, blank=True, editable=False)

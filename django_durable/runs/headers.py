@@ -22,15 +22,13 @@ from django_durable.core.header_keys import (
     KEEP_HEADER,
 )
 from django_durable.core.options import CreatedVia, Options, Storage, list_options
-from django_durable.core.run import Run
 from django_durable.core.validators import is_number
 from django_durable.database.routing import require_queue_in, routed
-from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.configured import covers_errors
-from django_durable.payloads.row_keys import RowKey, build_row_keys, expand_row_keys
+from django_durable.payloads.row_keys import RowKey, build_row_keys
 from django_durable.payloads.supported_types import holds_pydantic_or_path
-from django_durable.registry import Call, WorkflowDeclaration, find_row_keys, workflows
+from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.caller_context import TENANT_HOOK
 
 SAME_DATABASE = "A failure handler is enqueued in the database of its run, so give it a queue in that one."
@@ -90,29 +88,6 @@ def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
         return ()
     given = json.loads(headers) if isinstance(headers, str) else headers
     return tuple(map(RowKey, given.get(ABOUT_HEADER, ())))
-
-
-def replace_row_keys(run: Run | WorkflowStatus, call: Call) -> tuple[RowKey, ...]:
-    """Return the keys of the rows that `about=` would link a run to, if `call` replaced its arguments."""
-    keys = read_row_keys(run.headers)
-    if not workflows.knows(run.name):
-        return keys
-    known = workflows.get(run.name)
-    if not known.about:
-        return keys
-    if keys:
-        # Keep only the links that didn't come from the old arguments.
-        stored = serializer.decode_call(run.input, run.serialization)
-        replaced = expand_row_keys(find_row_keys(known.about, known.arguments(*stored)))
-        keys = tuple(key for key in keys if key not in replaced)
-    return build_row_keys([*find_row_keys(known.about, known.arguments(*call)), *keys])
-
-
-def build_restart_headers(run: Run, args: tuple[Any, ...], kwargs: dict[str, Any], text: str) -> str:
-    """Return, as JSON, the headers to update when a run calls `continue_as_new()` with these arguments."""
-    keys = replace_row_keys(run, (args, kwargs))
-    about = {ABOUT_HEADER: keys, FORMAT_HEADER: ABOUT_FORMAT} if keys != read_row_keys(run.headers) else {}
-    return json.dumps(about | build_serializer_headers([text]))
 
 
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:

@@ -10,8 +10,9 @@
 --   returns    the run's id
 --
 -- Parameters:
---   input, serialization  the new arguments, and their format
---   headers               headers to add to those of the run
+--   input, serialization      the new arguments, and their format
+--   limit_key, partition_key  the keys for those arguments
+--   headers                   headers to add to those of the run
 WITH {{own_run}}, deleted_steps AS (
     -- Delete the checkpoints. If the batch skips this run, `owned` is empty and the whole statement changes nothing.
     DELETE FROM durable_step_output AS s
@@ -72,6 +73,7 @@ WITH {{own_run}}, deleted_steps AS (
 -- Store the new arguments, and reset the count of attempts.
 UPDATE durable_workflow_status AS w
 SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_at = clock_timestamp(),
+    limit_key = %(limit_key)s, partition_key = %(partition_key)s,
     headers = ({{added_headers}}) - 'undo' - 'retry_state' || jsonb_build_object(
         'restarts', coalesce((w.headers ->> 'restarts')::bigint, 0) + 1, 'restarted_at', clock_timestamp(),
         'earlier_usage', w.attributes -> 'usage'

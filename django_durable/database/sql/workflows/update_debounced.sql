@@ -17,5 +17,5 @@ WHERE w.id = ANY(ARRAY(
     ))
     -- The run may have changed while this waited for its lock.
     AND coalesce(w.status = 'DELAYED' AND w.queue = %(queue)s AND w.deduplication_id IS NOT NULL, false)
-    AND w.name = %(name)s AND w.headers @> '{"bounces": true}'
+    AND w.name = ANY(%(names)s::text[]) AND w.headers @> '{"bounces": true}'
 RETURNING w.id

@@ -1,0 +1,58 @@
+"""Stores the options of a schedule's runs, and combines them with those of the current decorator.
+
+The row of a workflow has only what `using()` has changed. That of a task has all of its options, because
+workers up to 0.10.0 read them from nowhere else. Its column `inherited` tells which came from the decorator.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from django_durable.core.durations import in_seconds
+from django_durable.core.options import NAMES, Options
+from django_durable.exceptions import InvalidOption
+from django_durable.exceptions.messages import quoted
+from django_durable.models.schedule import OPTIONS
+from django_durable.registry import Call, WorkflowDeclaration
+from django_durable.schedules.declare import Schedulable
+
+Values = dict[str, Any]  # options by name, as JSON
+
+
+def build_option_columns(target: Schedulable, call: Call, values: Values | None = None) -> dict[str, Any]:
+    """Return the columns `queue`, `options` and `inherited` for a schedule that makes this call.
+
+    `values` replaces the target's options. Raise InvalidOption for one that scheduled runs cannot share.
+    """
+    declaration = target.declaration
+    if values is None:
+        values = _list_changes(target.options, declaration.options)
+    inherited = read_decorator(declaration, lambda: call) if declaration.may_do_without_steps else None
+    if inherited and inherited.get("ordered") and values.get("ordered"):  # Older workers would reject it.
+        del values["ordered"], inherited["ordered"]
+    queue = values.pop("queue", None)
+    if unsupported := sorted(values.keys() - set(OPTIONS)):
+        raise InvalidOption(
+            f"the runs of a schedule cannot share {', '.join(map(quoted, unsupported))}; "
+            f"supported options: {', '.join(OPTIONS)}"
+        )
+    return {"queue": queue, "options": values, "inherited": inherited}
+
+
+def read_decorator(declaration: WorkflowDeclaration, read_call: Callable[[], Call]) -> Values:
+    """Return the options that the decorator gives a scheduled call."""
+    values = _list_changes(declaration.get_call_options(read_call), Options())
+    return {name: value for name, value in values.items() if name in ("queue", "ordered", *OPTIONS)}
+
+
+def replace_inherited(stored: Values, inherited: Values, current: Values) -> Values:
+    """Return the decorator's `current` options, with the changes that `using()` made to the earlier ones."""
+    changed = [name for name in stored | inherited if stored.get(name) != inherited.get(name)]
+    values = current | {name: stored.get(name) for name in changed}
+    return {name: value for name, value in values.items() if value is not None}
+
+
+def _list_changes(options: Options, defaults: Options) -> Values:
+    changed = [name for name in NAMES if getattr(options, name) != getattr(defaults, name)]
+    return {name: in_seconds(getattr(options, name)) for name in changed}
