@@ -111,6 +111,15 @@ class Payload(NamedTuple):
     def format_arguments(self, workflow: str) -> str:
         return ", ".join(f"{name} = {text}" if name else text for name, text in self.list_arguments(workflow))
 
+    def format_call(self, workflow: str) -> str:
+        """Return the redacted arguments in the form in which they are stored, with `args` and `kwargs`."""
+        stored = self.decode()._parse_for_redaction()
+        args = stored.get("args") if isinstance(stored, dict) else None
+        count = len(args) if isinstance(args, list) else 0
+        named = redact_arguments(stored, workflow)
+        positional = [value for _name, value in named[:count]]
+        return self._format({"args": positional, "kwargs": dict(named[count:])})
+
     def _parse_for_redaction(self) -> Any:
         value = self.parse()
         return self.beginning if value is UNREADABLE and redacts() else value

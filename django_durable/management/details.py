@@ -135,12 +135,15 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
     if has_timed_out(run):
         yield describe_cancellation(run, None)
     elif run.error is not None and run.status == Status.CANCELLED:
-        given = getattr(restore(run.error), "reason", "")
-        shown = redacted_failure(Failure("", given, ""), run.name).message if given else "none given"
-        yield printable(f"reason: {shown}")
+        yield printable(f"reason: {format_cancel_reason(run)}")
     elif run.error is not None:
         yield ""
         yield from format_failure(run.error, run.name)
+
+
+def format_cancel_reason(run: WorkflowStatus) -> str:
+    given = getattr(restore(str(run.error)), "reason", "")
+    return redacted_failure(Failure("", given, ""), run.name).message if given else "none given"
 
 
 def format_status(run: WorkflowStatus, reasons: Sequence[Reason]) -> str:

@@ -15,15 +15,22 @@ from django.db import DataError, IntegrityError, models, transaction
 from django.utils import timezone
 
 from django_durable.core.durations import LONGEST_DURATION
-from django_durable.core.record_names import LOG_STREAM
+from django_durable.core.record_names import LOG_STREAM, RECV, SET_EVENT, WRITE_STREAM
 from django_durable.core.states import FINAL, PARKED, STATUSES, Status, find_status
 from django_durable.core.validators import check_identifier
 from django_durable.database.statements import aware
 from django_durable.exceptions.messages import closest, first_line, quoted
+from django_durable.inspection.arguments import HIDDEN
+from django_durable.inspection.payloads import Payload
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, Undo, WorkflowStatus
+from django_durable.payloads.errors import Failure, summary
+from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.conversion import convert_runs
+from django_durable.runs.enqueue import DROPPED_ARGUMENTS
+from django_durable.runs.reasons.waiting import awaits_turn
 
 VERSION = 1
+HIDDEN_JSON = json.dumps(HIDDEN)
 PARTS: dict[str, type[models.Model]] = {
     "steps": StepOutput,
     "events": Event,
@@ -50,7 +57,7 @@ LOCAL_COLUMNS = {
         "version_before_claim",
         "executor_id",
     ),
-    *("wake_at", "wait_topic", "wait_topics", "deduplication_id", "deadline", "delay_until", "expires_at"),
+    *("wake_at", "wait_topic", "wait_topics", "deduplication_id", "deadline", "expires_at"),
     "awaited",
 }
 
@@ -63,6 +70,48 @@ def run_document(run: WorkflowStatus) -> dict[str, Any]:
         for name, rows in tables.items()
     }
     return {"django_durable_run": VERSION, "run": _columns(run, LOCAL_COLUMNS), **recorded}
+
+
+def redact_document(document: dict[str, Any]) -> dict[str, Any]:
+    """Replace the payloads of an exported run with what the admin shows. The result can't be imported."""
+    del document["django_durable_run"]
+    run = document["run"]
+    workflow = run["name"]
+
+    def redact(row: dict[str, Any], column: str, step: str | None = None) -> None:
+        if (text := row[column]) is not None:
+            row[column] = Payload(text, len(text), row["serialization"]).format_output(workflow, step)
+
+    def redact_error(row: dict[str, Any], step: str | None = None) -> None:
+        if row.get("error") is not None:
+            row["error"] = json.dumps(redacted_failure(summary(str(row["error"])), workflow, step)._asdict())
+
+    run["input"] = Payload(run["input"], len(run["input"]), run["serialization"]).format_call(workflow)
+    redact(run, "output")
+    for row in (run, *(run["failed_attempts"] or ())):
+        redact_error(row)
+    for entry in run["activity"] or ():
+        for key in entry.keys() & {"message", "reason"}:
+            entry[key] = redacted_failure(Failure("", str(entry[key]), ""), workflow).message
+    for row in document["steps"]:
+        redact_error(row, row["name"])
+        redact(row, "output", row["name"])
+    for row in (*document["events"], *document["event_history"]):
+        redact(row, "value", SET_EVENT)
+    for row in document["streams"]:
+        redact(row, "value", WRITE_STREAM)
+    for row in document["messages"]:
+        redact(row, "payload", RECV)
+    # These hold errors or arguments in forms that a redaction function wouldn't recognize.
+    for row in document["steps"]:
+        if row["step"] < 0 and row["output"] is not None:
+            row["output"] = HIDDEN_JSON
+    for row in document["messages"]:
+        if row["topic"] == DROPPED_ARGUMENTS:
+            row["payload"] = HIDDEN_JSON
+    for row in document["undos"]:
+        row["input"] = HIDDEN_JSON
+    return document
 
 
 def read_document(path: str) -> dict[str, Any]:
@@ -101,6 +150,8 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
             # Quarantine a run that has steps to undo, since "cancelled" would imply that they were undone.
             run.status = PARKED if document["undos"] else Status.CANCELLED
             run.completed_at = timezone.now()
+            if run.error is not None or awaits_turn(run):  # As after a cancel, only a start time remains.
+                run.delay_until = None
         rows = [
             _row(model, row, LOCAL_PART_COLUMNS, workflow_id=run.pk)
             for name, model in PARTS.items()

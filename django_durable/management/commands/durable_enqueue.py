@@ -17,9 +17,11 @@ from django_durable import control
 from django_durable.core.states import Status
 from django_durable.decorators import Enqueuer
 from django_durable.exceptions.messages import escape_controls_in_json
+from django_durable.inspection.payloads import Payload
 from django_durable.management.arguments import parse_duration, parse_value
 from django_durable.management.base import DurableCommand
-from django_durable.management.details import format_failure
+from django_durable.management.details import format_cancel_reason, format_failure
+from django_durable.payloads.redaction import redacts
 from django_durable.registry import get_signature, workflows
 from django_durable.runs.tasks import find_task
 from django_durable.workflows.calls.handle import Handle
@@ -75,7 +77,7 @@ class Command(DurableCommand):
         self.stdout.write(run.id)
         if options["wait"] is not None:
             result = _wait_for_result(run, options["wait"])
-            self.stdout.write(escape_controls_in_json(json.dumps(result, default=str, ensure_ascii=False)))
+            self.stdout.write(escape_controls_in_json(_format_result(run, result)))
 
     def _parse_arguments(self, texts: list[str], function: Callable[..., Any]) -> dict[str, Any]:
         if len(texts) == 1 and isinstance(whole := parse_value(texts[0]), dict):
@@ -101,11 +103,20 @@ def _wait_for_result(run: Handle, wait: timedelta | bool) -> Any:
         return run.result(timeout=None if wait is True else wait)
     except Exception:
         record = run.record
+        if record.status == Status.CANCELLED and record.error is not None and redacts():
+            raise CommandError(f"the run was cancelled: {format_cancel_reason(record)}") from None
         if record.status != Status.ERROR or record.error is None:
             raise
         raise CommandError(
             "\n".join(["the run failed:", *format_failure(record.error, record.name)])
         ) from None
+
+
+def _format_result(run: Handle, result: Any) -> str:
+    if redacts() and (record := run.record).output is not None:
+        text = Payload(record.output, len(record.output), record.serialization).format_output(record.name)
+        return re.sub(r"\n *", " ", text)
+    return json.dumps(result, default=str, ensure_ascii=False)
 
 
 def _prepare_task(path: str, given: dict[str, Any]) -> Any:

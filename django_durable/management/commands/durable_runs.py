@@ -28,10 +28,11 @@ from django_durable.management.base import (
     add_noinput_option,
 )
 from django_durable.management.details import describe_run, format_status, summarize_run
-from django_durable.management.export import read_document, run_document, write_run
+from django_durable.management.export import read_document, redact_document, run_document, write_run
 from django_durable.management.output import ProgressBar, pluralize, printable
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause
+from django_durable.payloads.redaction import redacts
 from django_durable.runs import commands, refusals
 from django_durable.runs.bulk import BatchResult, apply_to_batch
 from django_durable.runs.reasons.causes import Reason, format_error_type
@@ -122,7 +123,8 @@ class Command(DurableCommand):
     def _show(self, using: str, options: dict[str, Any]) -> None:
         run = _find_run(options["id"])
         if options["format"] == "json":
-            self.stdout.write(json.dumps(run_document(run)))
+            document = run_document(run)
+            self.stdout.write(json.dumps(redact_document(document) if redacts() else document))
         else:
             self.stdout.write("\n".join(describe_run(run)))
 
