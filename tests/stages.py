@@ -93,6 +93,7 @@ SLOW = (
     # Random inputs, and long tables of cases.
     "admin/test_bad_input.py",
     "admin/test_permissions.py",
+    "celery_adapter/test_promises.py",
     "claims/test_claim_numbers.py",
     "claims/test_cursors.py",
     "fuzz/",
@@ -101,6 +102,7 @@ SLOW = (
     "payloads/test_values_in_calls.py",
     "planner/test_claim_plan_properties.py",
     "planner/test_random_worlds.py",
+    "promises/",
     "runs/reasons/test_waiting_oracle.py",
     "runs/test_names.py",
     "schedules/test_against_croniter.py",

@@ -3,9 +3,20 @@
 from __future__ import annotations
 
 import json
+from argparse import _SubParsersAction
 from io import StringIO
 
-from django.core.management import call_command
+from django.core.management import call_command, get_commands, load_command_class
+
+
+def list_commands():
+    """Return the parser of each management command and subcommand, by its name."""
+    parsers = {}
+    for name in (name for name, app in get_commands().items() if app == "django_durable"):
+        parser = load_command_class("django_durable", name).create_parser("manage.py", name)
+        verbs = next((each.choices for each in parser._actions if isinstance(each, _SubParsersAction)), None)
+        parsers |= {f"{name} {verb}": each for verb, each in verbs.items()} if verbs else {name: parser}
+    return parsers
 
 
 def durable_limits(*arguments, stdout=None):
