@@ -603,8 +603,6 @@ class ContinuedAsNew(ControlFlow):
     `input` holds the serialized arguments, and `headers` is a JSON string.
     """
 
-    _keys: tuple[str | None, str | None] | None = None  # the run's new limit key and partition key
-
     def __init__(self, workflow_id: str, input: str, serialization: str, headers: str = "{}") -> None:
         super().__init__(f"run {workflow_id!r} continued as new")
         self.input = input

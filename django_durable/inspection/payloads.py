@@ -87,6 +87,13 @@ class Payload(NamedTuple):
             return self.decode().format_output(workflow, step)
         if not self.is_whole:
             return self._truncate()
+        return self._format(self._redact_output(workflow, step))
+
+    def dump_output(self, workflow: str, step: str | None = None) -> str:
+        """Return a whole result as redacted JSON, for programs to read."""
+        return _dump(self.decode()._redact_output(workflow, step))
+
+    def _redact_output(self, workflow: str, step: str | None) -> Any:
         value = self._parse_for_redaction()
         for adapter in adapters:
             value = adapter.unwrap_output(value, workflow, step)
@@ -94,7 +101,7 @@ class Payload(NamedTuple):
             case {"state": "RETRY", "due": _, "next": {"envelope": _}}:
                 # This is a retried Celery attempt, and its adapter isn't installed. The rest is bookkeeping.
                 value = {"state": value["state"]}
-        return self._format(redacted(value, workflow, "output", step))
+        return redacted(value, workflow, "output", step)
 
     def list_arguments(self, workflow: str) -> list[tuple[str, str]]:
         """Return a (name, redacted text) pair for each argument in this payload.
@@ -111,14 +118,14 @@ class Payload(NamedTuple):
     def format_arguments(self, workflow: str) -> str:
         return ", ".join(f"{name} = {text}" if name else text for name, text in self.list_arguments(workflow))
 
-    def format_call(self, workflow: str) -> str:
-        """Return the redacted arguments in the form in which they are stored, with `args` and `kwargs`."""
+    def dump_arguments(self, workflow: str) -> str:
+        """Return all the arguments as redacted JSON, with the keys `args` and `kwargs`."""
         stored = self.decode()._parse_for_redaction()
         args = stored.get("args") if isinstance(stored, dict) else None
         count = len(args) if isinstance(args, list) else 0
         named = redact_arguments(stored, workflow)
         positional = [value for _name, value in named[:count]]
-        return self._format({"args": positional, "kwargs": dict(named[count:])})
+        return _dump({"args": positional, "kwargs": dict(named[count:])})
 
     def _parse_for_redaction(self) -> Any:
         value = self.parse()
@@ -290,6 +297,13 @@ def _get_fixed_part(tag: Any, data: Any) -> Any:
         case "error" | "text.safe", _:
             return data
     return None
+
+
+def _dump(redacted_value: Any) -> str:
+    def hide_error(value: dict[str, Any]) -> Any:  # Its message and attributes are one string.
+        return {**value, DATA: HIDDEN} if value.get(MARK) == "error" else value
+
+    return ENCODER.encode(json.loads(ENCODER.encode(redacted_value), object_hook=hide_error))
 
 
 def _parse(text: str) -> Any:

@@ -73,20 +73,20 @@ def run_document(run: WorkflowStatus) -> dict[str, Any]:
 
 
 def redact_document(document: dict[str, Any]) -> dict[str, Any]:
-    """Replace the payloads of an exported run with what the admin shows. The result can't be imported."""
+    """Apply DURABLE["REDACT"] to the payloads of an exported run. The result can't be imported."""
     del document["django_durable_run"]
     run = document["run"]
     workflow = run["name"]
 
     def redact(row: dict[str, Any], column: str, step: str | None = None) -> None:
         if (text := row[column]) is not None:
-            row[column] = Payload(text, len(text), row["serialization"]).format_output(workflow, step)
+            row[column] = Payload(text, len(text), row["serialization"]).dump_output(workflow, step)
 
     def redact_error(row: dict[str, Any], step: str | None = None) -> None:
         if row.get("error") is not None:
             row["error"] = json.dumps(redacted_failure(summary(str(row["error"])), workflow, step)._asdict())
 
-    run["input"] = Payload(run["input"], len(run["input"]), run["serialization"]).format_call(workflow)
+    run["input"] = Payload(run["input"], len(run["input"]), run["serialization"]).dump_arguments(workflow)
     redact(run, "output")
     for row in (run, *(run["failed_attempts"] or ())):
         redact_error(row)

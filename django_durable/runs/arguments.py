@@ -6,6 +6,7 @@ Whatever the decorator derived from the old arguments is derived again. What `us
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -39,19 +40,17 @@ def read_keys(run: Run | WorkflowStatus) -> Keys:
     return Keys(run.limit_key, run.partition_key, _read_turn_key(run).partition("\x1f")[2] or None)
 
 
-def replace_keys(run: Run | WorkflowStatus, call: Call) -> Keys:
-    """Return the keys that a run would have if `call` replaced its arguments."""
+def replace_keys(run: Run | WorkflowStatus, read_call: Callable[[], Call]) -> Keys:
+    """Return the keys that a run would have with other arguments. Filling them in may load rows."""
     own = read_keys(run)
     if not any(own) or not workflows.knows(run.name):
         return own
     declaration = workflows.get(run.name)
-    new = declaration.get_call_options(lambda: call)
     try:
-        old: object = declaration.get_call_options(
-            partial(serializer.decode_call, run.input, run.serialization)
-        )
-    except UNFIT_ARGUMENTS:  # The function has changed, or a row is gone. Most keys come from the decorator.
-        old = own
+        old = declaration.get_call_options(partial(serializer.decode_call, run.input, run.serialization))
+        new = declaration.get_call_options(read_call)
+    except UNFIT_ARGUMENTS:  # There is no better key, and the run may not need what the template lacks.
+        return own
     derived = {
         name: getattr(new, name) or key
         for name, key in own._asdict().items()

@@ -11,6 +11,7 @@ from typing import Any
 
 from django_durable.core.durations import in_seconds
 from django_durable.core.options import NAMES, Options
+from django_durable.database import routing
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models.schedule import OPTIONS
@@ -46,10 +47,12 @@ def read_decorator(declaration: WorkflowDeclaration, read_call: Callable[[], Cal
     return {name: value for name, value in values.items() if name in ("queue", "ordered", *OPTIONS)}
 
 
-def replace_inherited(stored: Values, inherited: Values, current: Values) -> Values:
+def replace_inherited(stored: Values, inherited: Values, current: Values, using: str) -> Values:
     """Return the decorator's `current` options, with the changes that `using()` made to the earlier ones."""
     changed = [name for name in stored | inherited if stored.get(name) != inherited.get(name)]
     values = current | {name: stored.get(name) for name in changed}
+    if not routing.holds_queue(using, values.get("queue")):  # A schedule can't leave its database.
+        values["queue"] = stored["queue"]
     return {name: value for name, value in values.items() if value is not None}
 
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import logging
+from datetime import timedelta
 from io import StringIO
 
 import pytest
@@ -13,6 +15,7 @@ from django_durable import logs, step, workflow
 from django_durable.inspection import payloads
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.testing import drain
+from tests.support.commands import command
 from tests.support.declarations import undeclare
 
 pytestmark = pytest.mark.django_db
@@ -168,3 +171,21 @@ def test_a_positional_argument_is_masked_by_position_or_by_name(admin_client, se
     )
     assert SECRET not in html
     assert "Lovelace" in html
+
+
+@pytest.mark.parametrize(("card", "shown"), [(SECRET, "a card"), ("none", "none")])
+def test_commands_still_print_whole_payloads_as_json(settings, card, shown):
+    settings.DURABLE = {"REDACT": f"{__name__}.hide"}
+
+    @workflow(name="redacted.list")
+    def list_cards(number):
+        return {"cards": [number] * 10_000, "period": timedelta(days=1)}
+
+    list_cards.using(id="cards").enqueue(card)
+    drain()
+    output = StringIO()
+    call_command("durable_enqueue", "redacted.list", "number=x", "--id=cards", "--wait", stdout=output)
+    assert json.loads(output.getvalue().splitlines()[-1])["cards"] == [shown] * 10_000
+    run = json.loads(command("show", "cards", "--format=json"))["run"]
+    assert json.loads(run["output"])["cards"] == [shown] * 10_000
+    assert json.loads(run["input"]) == {"args": [shown], "kwargs": {}}

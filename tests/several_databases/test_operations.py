@@ -20,6 +20,7 @@ from django_durable.views import MetricsView
 from django_durable.worker import inline
 from tests.factories import ExecutorFactory
 from tests.several_databases.project import SETTING, async_parent, double, parent
+from tests.support.billing import deploy  # noqa: F401
 from tests.support.worker_jobs import fire_schedules
 
 BOTH = ["default", "second"]
@@ -226,3 +227,12 @@ def test_undos_and_handlers_stay_in_the_database_of_their_run():
     elsewhere = workflow(name="elsewhere", queue="default")(lambda run: None)
     with pytest.raises(WrongDatabase, match="failure handler"):
         workflow(name="sell", queue="bulk", on_failure=elsewhere)(lambda: None).enqueue()
+
+
+def test_a_stored_schedule_keeps_its_queue_if_its_task_moves_to_another_database(deploy):  # noqa: F811
+    schedules.set("bill", deploy(queue_name="mail"), every=60, args=[7])
+    deploy(queue_name="bulk", priority=5)
+    first = schedules.run_now("bill").record
+    schedules.set("bill", args=[8])
+    for run in (first, schedules.run_now("bill").record):
+        assert (run.queue, run.priority) == ("mail", 5)

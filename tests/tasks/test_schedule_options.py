@@ -1,39 +1,18 @@
 """What `using()` has changed in a task's schedule outlasts deploys. tests/promises/ covers the decorator."""
 
-from __future__ import annotations
+# ruff: noqa: F811 - the fixture is imported
 
-import sys
+from __future__ import annotations
 
 import pytest
 
 from django_durable import schedules
 from django_durable.models import Schedule
-from django_durable.registry import schedulable_tasks
 from django_durable.testing import drain
-from tests.support.declarations import undeclare
+from tests.support.billing import deploy  # noqa: F401
+from tests.testapp.models import Customer, Order
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
-
-
-@pytest.fixture
-def deploy(settings, monkeypatch):
-    from django_durable.tasks import task
-
-    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "QUEUES": []}}
-
-    def bill(customer):
-        pass
-
-    def deploy(**options):
-        undeclare(f"{__name__}.bill")
-        declared = task(schedulable=True, **options)(bill)
-        monkeypatch.setattr(sys.modules[__name__], "bill", declared, raising=False)
-        return declared
-
-    bill.__qualname__ = "bill"
-    yield deploy
-    schedulable_tasks.discard(f"{__name__}.bill")
 
 
 def start():
@@ -72,3 +51,18 @@ def test_a_row_of_an_earlier_release_keeps_its_options_until_it_is_set_again(dep
     schedules.set("bill", bill.using(priority=9))
     assert start() == ("default", 9, 1, "bank")
     assert drain() == 2
+
+
+def test_new_arguments_get_new_keys_after_an_earlier_release_has_changed_the_row(deploy):
+    row = schedules.set("bill", deploy(limit_key="customer:{customer}"), every=60, args=[7])
+    schedules.set("bill", args=[8])
+    Schedule.objects.update(inherited=row.inherited)
+    schedules.set("bill", args=[9])
+    assert start()[-1] == "customer:9"
+
+
+def test_a_schedule_still_starts_runs_when_the_row_behind_its_key_is_gone(deploy):
+    order = Order.objects.create(customer=Customer.objects.create())
+    schedules.set("bill", deploy(limit_key="customer:{customer.customer_id}"), every=60, args=[order])
+    Order.objects.all().delete()
+    assert start()[-1] == f"customer:{order.customer_id}"

@@ -114,8 +114,10 @@ def _wait_for_result(run: Handle, wait: timedelta | bool) -> Any:
 
 def _format_result(run: Handle, result: Any) -> str:
     if redacts() and (record := run.record).output is not None:
-        text = Payload(record.output, len(record.output), record.serialization).format_output(record.name)
-        return re.sub(r"\n *", " ", text)
+        stored = Payload(record.output, len(record.output), record.serialization)
+        text = stored.dump_output(record.name)
+        if json.loads(text) != stored.decode().parse():  # Something was hidden.
+            return text
     return json.dumps(result, default=str, ensure_ascii=False)
 
 

@@ -378,3 +378,13 @@ def test_a_debounced_enqueue_that_is_interrupted_does_not_block_its_key(db):
         debounced.enqueue(1)
     workflow_enqueued.disconnect(interrupt)
     assert debounced.enqueue(2).id == debounced.enqueue(3).id
+
+
+def test_a_debounce_replaces_only_one_call_if_runs_wait_under_two_names():
+    def index(value):
+        pass
+
+    runs = [workflow(name=name)(index).debounce("key", 60).enqueue(name) for name in ("index", "reindex")]
+    undeclare("index")
+    workflow(name="reindex", aliases=["index"])(index).debounce("key", 60).enqueue("last")
+    assert [run.arguments()["value"] for run in runs] == ["index", "last"]

@@ -11,10 +11,11 @@ SET delay_until = least(
     {{replaced_call_columns}},
     headers = %(headers)s::jsonb
         || jsonb_strip_nulls(jsonb_build_object('bounces', true, 'bounces_until', w.headers -> 'bounces_until'))
-WHERE w.id = ANY(ARRAY(
+-- Only the run with the first of the ids that is in use.
+WHERE w.id = ANY((array_remove(ARRAY(
         SELECT (SELECT d.id FROM durable_workflow_status AS d WHERE d.queue = %(queue)s AND d.deduplication_id = given.id)
         FROM unnest(%(deduplication_ids)s::text[]) AS given (id)
-    ))
+    ), NULL))[:1])
     -- The run may have changed while this waited for its lock.
     AND coalesce(w.status = 'DELAYED' AND w.queue = %(queue)s AND w.deduplication_id IS NOT NULL, false)
     AND w.name = ANY(%(names)s::text[]) AND w.headers @> '{"bounces": true}'
