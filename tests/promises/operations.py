@@ -29,7 +29,7 @@ from django_durable import (
 )
 from django_durable.core.options import NAMES
 from django_durable.erasure import erase
-from django_durable.models import Schedule
+from django_durable.models import Queue, Schedule
 from django_durable.runs.commands import end_back_off
 from django_durable.schedules.sync import sync
 from django_durable.testing import shift
@@ -345,6 +345,10 @@ def export_and_import(case):
 # Changes to a waiting run
 
 
+def create_spare_queue():
+    return Queue.objects.create(name="spare").name
+
+
 def enqueue_queued(case):
     run = case.enqueue()
     with case.paused():
@@ -363,7 +367,7 @@ def enqueue_retrying(case):
 
 @operation(covers=["promote"], sets=["queue"])
 def move(case):
-    return control.resume(enqueue_queued(case), queue="spare")[0]
+    return control.resume(enqueue_queued(case), queue=create_spare_queue())[0]
 
 
 @operation(covers=["durable_runs resume"])
@@ -379,7 +383,7 @@ def move_between_attempts(case):
     end_back_off([run], using="default")
     with case.paused():
         case.wait()
-    return control.resume(run, queue="spare")[0]
+    return control.resume(run, queue=create_spare_queue())[0]
 
 
 @operation(covers=["retry_now"], needs={"max_attempts": 3}, kinds=OWN, has_begun=True)
@@ -540,7 +544,7 @@ def continue_with_new_arguments(case):
 def retry_in_another_queue(case):
     """As under Celery's own worker, the retry is a new message, which can expire."""
     case.enqueue(OLD_PLACE)
-    case.execute(lambda: case.job.retry(args=[PLACE], queue="spare", countdown=1))
+    case.execute(lambda: case.job.retry(args=[PLACE], queue=create_spare_queue(), countdown=1))
     case.failures = 1
     return case.find_unfinished()
 

@@ -108,7 +108,7 @@ def a_later_call_waits_for_it(case):
 @promise(using={"queue": "mail"})
 def only_its_queue_starts_it(case):
     shift(MINUTE)
-    drain("default")
+    drain(*Queue.objects.exclude(name="mail").values_list("name", flat=True))
     assert not case.starts
     drain("mail")
     assert case.starts

@@ -48,9 +48,6 @@ def judge(db, settings, monkeypatch):
         "default": {"BACKEND": BACKEND, "QUEUES": []},
         "three_attempts": {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"max_attempts": 3}},
     }
-    Queue.objects.bulk_create(
-        [Queue(name=name) for name in ("default", "mail", "spare")], ignore_conflicts=True
-    )
     cases = []
 
     def call_here(target, args, kwargs):
@@ -64,6 +61,8 @@ def judge(db, settings, monkeypatch):
     def judge(kind, row, operation):
         case = Case(kind, row.given, operation.needs | row.needs, operation, monkeypatch)
         cases.append(case)
+        for queue in {"default", (case.decorator | case.using).get("queue", "default")}:
+            Queue.objects.get_or_create(name=queue)  # Each further queue would slow down every drain().
         try:
             case.declare()
             with in_context(**STAFF):
