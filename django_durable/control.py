@@ -72,7 +72,8 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
     """Resume cancelled, quarantined or queued runs, and move them to `queue` if it is given.
 
-    A run that is queued already only goes to the end of the queue. A delayed one keeps its start time.
+    A run that is queued already only goes to the end of the queue. One that has never started keeps its
+    start time.
     """
     return _change("resume", ids, commands.resume, queue=queue)
 

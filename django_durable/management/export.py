@@ -150,7 +150,7 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
             # Quarantine a run that has steps to undo, since "cancelled" would imply that they were undone.
             run.status = PARKED if document["undos"] else Status.CANCELLED
             run.completed_at = timezone.now()
-            if run.error is not None or awaits_turn(run):  # As after a cancel, only a start time remains.
+            if run.last_executor or awaits_turn(run):  # As after a cancel, only a start time remains.
                 run.delay_until = None
         rows = [
             _row(model, row, LOCAL_PART_COLUMNS, workflow_id=run.pk)

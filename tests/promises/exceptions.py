@@ -88,6 +88,14 @@ EXCEPTIONS = [
     ),
     Cells(
         DROPPED,
+        "resume_after_postponed_retry",
+        "delay",
+        "Cancelling and resuming a run that has started before",
+        "It starts at once. To prevent that, resume it and call `set_delay()` in one transaction.",
+        label="the time from `set_delay()` or `Snooze`",
+    ),
+    Cells(
+        DROPPED,
         "retry",
         "max_attempts",
         "Retrying a Celery task that has used up `max_retries`",

@@ -308,6 +308,13 @@ def resume(case):
     return control.resume(enqueue_cancelled(case))[0]
 
 
+@operation(only=["delay"], kinds=WORKFLOWS)
+def resume_after_postponed_retry(case):
+    run = control.set_delay(retry(case), delay=case.using["delay"])
+    case.elapsed = 0
+    return control.resume(control.cancel(run))[0]
+
+
 @operation(covers=["rewind", "complete"])
 def rewind(case):
     return control.rewind(enqueue_finished(case), to_step=1)[0]

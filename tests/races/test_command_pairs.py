@@ -67,13 +67,15 @@ def test_two_concurrent_commands_on_a_run_act_as_if_one_ran_after_the_other(race
         second_done = late.result(30)
         assert first_done == may(first, status)
         middle = after(first, status) if first_done else status
-        at_work = status == Status.PENDING and first == "cancel" and second in ("resume", "rewind")
+        is_restarted = first == "cancel" and second in ("resume", "rewind")
+        # It waits until its body has ended, or for its start time.
+        must_wait = is_restarted and status in (Status.PENDING, Status.DELAYED)
         if second_done:
             assert may(second, middle), second
         else:
             assert not (may(second, status) and may(second, middle)), second
         last = after(second, middle) if second_done else middle
-        assert found(run) == (Status.DELAYED if at_work else last), second  # until its body has ended
+        assert found(run) == (Status.DELAYED if must_wait else last), second
 
 
 def race_is_on(side):

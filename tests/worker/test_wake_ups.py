@@ -7,6 +7,7 @@ from datetime import timedelta
 from queue import SimpleQueue
 
 import pytest
+from django.db import transaction
 from django.db.models.functions import Now
 
 from django_durable import (
@@ -163,8 +164,9 @@ def test_a_message_wakes_the_run_that_waits_for_it(done):
 
 
 def test_a_resumed_run_starts_without_polling(done, job):
-    runs = job.using(delay=NEVER).enqueue_many([((), {})] * ROUNDS)
-    control.cancel(runs)
+    with transaction.atomic():
+        runs = job.enqueue_many([((), {})] * ROUNDS)
+        control.cancel(runs)
     repeat(done, lambda number: control.resume(runs[number]))
 
 

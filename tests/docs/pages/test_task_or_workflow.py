@@ -23,7 +23,8 @@ def page(load_page):
 def read_table(column):
     """Return the names in a column by where they are used: "decorator", "using" or "object"."""
     names, heading = defaultdict(set), ""
-    for row in re.findall(r"^\| (.+)", (DOCS / "reference/api/options.md").read_text(), re.MULTILINE):
+    first_section = (DOCS / "reference/api/options.md").read_text().partition("\n## ")[0]
+    for row in re.findall(r"^\| (.+)", first_section, re.MULTILINE):
         cells = row.split("|")
         if row.startswith("**"):
             heading = cells[0]
