@@ -20,7 +20,7 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.row_keys import RowKey, build_row_keys, expand_row_keys
 from django_durable.registry import Call, find_row_keys, workflows
-from django_durable.runs.enqueue import build_turn_key
+from django_durable.runs.enqueue import ID_SEPARATOR
 from django_durable.runs.headers import read_row_keys
 
 # What filling in a template such as "{order.customer_id}" raises for arguments that don't fit it.
@@ -37,7 +37,7 @@ class Keys(NamedTuple):
 
 def read_keys(run: Run | WorkflowStatus) -> Keys:
     # The column `deduplication_id` is cleared when the run starts, but the key of its turn has the id too.
-    return Keys(run.limit_key, run.partition_key, _read_turn_key(run).partition("\x1f")[2] or None)
+    return Keys(run.limit_key, run.partition_key, _read_turn_key(run).partition(ID_SEPARATOR)[2] or None)
 
 
 def replace_keys(run: Run | WorkflowStatus, read_call: Callable[[], Call]) -> Keys:
@@ -68,7 +68,9 @@ def copy_turn_headers(run: WorkflowStatus, keys: Keys) -> dict[str, Any]:
     if is_ordered(run):
         return {TURN_HEADER: BY_LIMIT_KEY, FORMAT_HEADER: TURNS_FORMAT}
     if keys.deduplication_id is not None:
-        return {TURN_HEADER: build_turn_key(run.queue, keys.deduplication_id), FORMAT_HEADER: TURNS_FORMAT}
+        # The key names the queue that the calls go to, which a moved run has left.
+        start, separator, _old_id = _read_turn_key(run).partition(ID_SEPARATOR)
+        return {TURN_HEADER: start + separator + keys.deduplication_id, FORMAT_HEADER: TURNS_FORMAT}
     return {}
 
 

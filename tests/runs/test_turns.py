@@ -12,7 +12,7 @@ from django_durable import Status, control, gather, health, recv, send, sleep, s
 from django_durable.database import sql
 from django_durable.exceptions import Deduplicated, InvalidOption, WorkflowCancelled
 from django_durable.health.invariants import violations
-from django_durable.models import Turn, WorkflowStatus
+from django_durable.models import Queue, Turn, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.testing import assert_survives, drain, eager, shift
 from django_durable.testing.assertions import UNFINISHED
@@ -404,6 +404,19 @@ def test_run_again_in_the_admin_queues_behind_duplicates_without_merging_or_repl
     assert [get_arguments(run) for run in (waiting, control.handle(again.id))] == [[3], [4]]
     follow.enqueue(5)
     assert claim() == []
+
+
+def test_run_again_of_a_moved_run_still_queues_behind_the_calls_to_its_first_queue(admin_client):
+    Queue.objects.set("spare")
+    first = follow.enqueue(1)
+    drain("spare")  # The run gets its turn, and enters the default queue.
+    first.resume(queue="spare")
+    first.cancel()
+    claim_only(follow.enqueue(2))
+    address = f"/admin/durable/workflowstatus/{first.id}/again/"
+    admin_client.post(address, {"arguments": '{"args": [3], "kwargs": {}}'})
+    assert drain("spare") == 0
+    assert control.counts(queue="spare", status="delayed") == {Status.DELAYED: 1}
 
 
 # Replacing
