@@ -93,22 +93,22 @@ def redact_document(document: dict[str, Any]) -> dict[str, Any]:
     for entry in run["activity"] or ():
         for key in entry.keys() & {"message", "reason"}:
             entry[key] = redacted_failure(Failure("", str(entry[key]), ""), workflow).message
-    for row in document["steps"]:
-        redact_error(row, row["name"])
-        redact(row, "output", row["name"])
     for row in (*document["events"], *document["event_history"]):
         redact(row, "value", SET_EVENT)
     for row in document["streams"]:
         redact(row, "value", WRITE_STREAM)
-    for row in document["messages"]:
-        redact(row, "payload", RECV)
-    # These hold errors or arguments in forms that a redaction function wouldn't recognize.
+    # What is hidden below holds errors or arguments in a form that a redaction function wouldn't recognize.
     for row in document["steps"]:
+        redact_error(row, row["name"])
         if row["step"] < 0 and row["output"] is not None:
             row["output"] = HIDDEN_JSON
+        else:
+            redact(row, "output", row["name"])
     for row in document["messages"]:
         if row["topic"] == DROPPED_ARGUMENTS:
             row["payload"] = HIDDEN_JSON
+        else:
+            redact(row, "payload", RECV)
     for row in document["undos"]:
         row["input"] = HIDDEN_JSON
     return document
