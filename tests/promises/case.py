@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from contextlib import contextmanager, nullcontext
-from contextvars import ContextVar
 from datetime import timedelta
 from typing import NamedTuple
 
@@ -16,6 +15,7 @@ from django_durable import control, step, workflow_id
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 from django_durable.workflows.runtime.context import running_workflow
+from tests.support.context import TenantHook, tenant
 
 MINUTE, HOUR, DAY = 60, 3600, 86_400
 # The function's only argument is the key of a row, so it can serve both `about` and templates. The run to
@@ -23,28 +23,11 @@ MINUTE, HOUR, DAY = 60, 3600, 86_400
 OLD_PLACE, PLACE = "testapp.place:1", "testapp.place:2"
 STAFF = {"language": "fr", "zone": "Asia/Tokyo", "tenant": "staff"}  # the context of whoever operates
 
-tenant = ContextVar("tenant", default=None)
-
-
-class Tenant:
-    """A hook for DURABLE["CONTEXT"]."""
-
-    def capture(self):
-        return tenant.get()
-
-    @contextmanager
-    def restored(self, value):
-        token = tenant.set(value)
-        try:
-            yield
-        finally:
-            tenant.reset(token)
-
 
 @contextmanager
 def in_context(language=None, zone=None, tenant=None):
     language = translation.override(language or settings.LANGUAGE_CODE)
-    with language, timezone.override(zone), Tenant().restored(tenant):
+    with language, timezone.override(zone), TenantHook().restored(tenant):
         yield
 
 

@@ -10,6 +10,7 @@ from tests.promises.case import STAFF, Case, in_context
 from tests.promises.exceptions import DROPPED, EXCEPTIONS, HOLDS, REFUSED, REPLACED
 from tests.promises.operations import OPERATIONS
 from tests.promises.options import ROWS
+from tests.support.context import TENANT_HOOK
 
 BACKEND = "django_durable.tasks.DurableBackend"
 
@@ -43,7 +44,7 @@ def judge(db, settings, monkeypatch):
     from django_durable.tasks import execution
     from django_durable.tasks.contract import InvalidTask
 
-    settings.DURABLE = {"CONTEXT": ["tests.promises.case.Tenant"], "SUSPEND_AFTER": 0}
+    settings.DURABLE = {"CONTEXT": [TENANT_HOOK], "SUSPEND_AFTER": 0}
     settings.TASKS = {
         "default": {"BACKEND": BACKEND, "QUEUES": []},
         "three_attempts": {"BACKEND": BACKEND, "QUEUES": [], "OPTIONS": {"max_attempts": 3}},

@@ -25,6 +25,7 @@ from django_durable.erasure import erase
 from django_durable.models import WorkflowStatus
 from django_durable.run_logs import RunLogHandler
 from tests.support.commands import list_commands
+from tests.support.context import TENANT_HOOK
 from tests.testapp.models import Customer
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
@@ -84,7 +85,7 @@ def create(settings, admin_client, caplog):
     payloads.logger.addHandler(handler := RunLogHandler())
 
     def create(**durable):
-        settings.DURABLE = {"CONTEXT": ["tests.promises.case.Tenant"], **durable}
+        settings.DURABLE = {"CONTEXT": [TENANT_HOOK], **durable}
         person = Customer.objects.create()
         payloads.create_runs(admin_client, person)
         return payloads, person

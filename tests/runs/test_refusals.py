@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import re
-from contextlib import contextmanager
-from contextvars import ContextVar
 from io import StringIO
 
 import pytest
@@ -20,6 +18,7 @@ from django_durable.testing import drain, fail_step, shift
 from tests.admin.runs import back_off, run_in
 from tests.factories import LimitFactory, QueueFactory
 from tests.races.executions import owner, recover
+from tests.support.context import TENANT_HOOK, TenantHook, tenant
 from tests.support.follow_ups import prune, shop  # noqa: F401
 from tests.support.worker_jobs import claim_ready, free_slot
 from tests.testapp.workflows import echo
@@ -27,20 +26,6 @@ from tests.testapp.workflows import echo
 pytestmark = pytest.mark.django_db
 
 LIST = "/admin/durable/workflowstatus/"
-tenant = ContextVar("tenant", default=None)
-
-
-class Tenant:
-    def capture(self):
-        return tenant.get()
-
-    @contextmanager
-    def restored(self, value):
-        token = tenant.set(value)
-        try:
-            yield
-        finally:
-            tenant.reset(token)
 
 
 @pytest.fixture(name="store")
@@ -121,16 +106,16 @@ def test_fork_and_rewind_are_refused_if_they_would_repeat_a_grandchild_whose_und
 def test_run_again_in_the_admin_uses_the_tenant_language_and_time_zone_of_the_original_run(
     admin_client, settings, original
 ):
-    settings.DURABLE = {**getattr(settings, "DURABLE", {}), "CONTEXT": [f"{__name__}.Tenant"]}
+    settings.DURABLE = {**getattr(settings, "DURABLE", {}), "CONTEXT": [TENANT_HOOK]}
     seen = []
 
     @step
     def look():
         seen.append((tenant.get(), translation.get_language(), timezone.get_current_timezone_name()))
 
-    with Tenant().restored(original), translation.override("de" if original else settings.LANGUAGE_CODE):
+    with TenantHook().restored(original), translation.override("de" if original else settings.LANGUAGE_CODE):
         run = workflow(name="invoice")(lambda order: look()).enqueue(7)
-    with Tenant().restored("public"), timezone.override("Asia/Tokyo"):
+    with TenantHook().restored("public"), timezone.override("Asia/Tokyo"):
         run_again(admin_client, run)
     drain()
     assert seen[0][0] == original

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import random
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, contextmanager, suppress
-from contextvars import ContextVar
+from contextlib import closing, suppress
 from functools import partial
 
 import pytest
@@ -15,6 +14,7 @@ from django.db.backends.signals import connection_created
 
 from django_durable import asleep, progress, sleep, step, workflow
 from django_durable.worker.in_web_server import BackgroundWorker
+from tests.support.context import TENANT_HOOK, TenantHook, tenant
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
@@ -155,22 +155,6 @@ def test_a_step_can_enqueue_and_report_progress_after_changing_its_role_or_searc
     assert in_slot(use_package, atomic=atomic) == ["ENQUEUED", True]
 
 
-tenant = ContextVar("tenant", default=None)
-
-
-class TenantHook:
-    def capture(self):
-        return tenant.get()
-
-    @contextmanager
-    def restored(self, value):
-        token = tenant.set(value)
-        try:
-            yield
-        finally:
-            tenant.reset(token)
-
-
 @pytest.fixture
 def as_tenant(settings, add_receiver):
     """Let a receiver select the schema of the current tenant."""
@@ -179,7 +163,7 @@ def as_tenant(settings, add_receiver):
         if tenant.get():
             ask(f"SET search_path = {tenant.get()}, public")
 
-    settings.DURABLE = {**settings.DURABLE, "CONTEXT": [f"{__name__}.TenantHook"]}
+    settings.DURABLE = {**settings.DURABLE, "CONTEXT": [TENANT_HOOK]}
     add_receiver(select_schema)
     return TenantHook().restored
 

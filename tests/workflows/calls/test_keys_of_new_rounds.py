@@ -29,9 +29,8 @@ def test_a_worker_reads_the_key_of_an_async_run_from_its_new_row():
 
     second = create_order()
     run = ship.enqueue(create_order(), second)
-    while run.record.completed_at is None:
-        call_command("run_queues", "--burst", stdout=StringIO())
-    assert (run.result(), run.record.limit_key) == ("done", f"customer:{second.customer_id}")
+    call_command("run_queues", "--burst", stdout=StringIO())
+    assert (run.result(timeout=0), run.record.limit_key) == ("done", f"customer:{second.customer_id}")
 
 
 @pytest.mark.parametrize("case", ["no row", "deleted row", "own key"])

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
-from contextvars import ContextVar
 from datetime import UTC, timedelta, tzinfo
 from datetime import timezone as fixed
 from uuid import uuid4
@@ -16,6 +14,7 @@ from django_durable.claims.identity import WorkerIdentity
 from django_durable.exceptions import Deduplicated, InvalidOption
 from django_durable.models import AppVersion, StepOutput, WorkflowStatus
 from django_durable.signals import workflow_enqueued
+from tests.support.context import TENANT_HOOK, tenant
 from tests.support.declarations import undeclare
 from tests.support.worker_jobs import claim_ready, end_delays
 from tests.testapp.workflows import echo
@@ -311,24 +310,8 @@ def test_a_language_or_time_zone_activated_in_a_run_does_not_leak_to_later_runs_
     assert run.result() == ("en-us", timezone.get_default_timezone_name())
 
 
-tenant: ContextVar[str | None] = ContextVar("tenant", default=None)
-
-
-class TenantHook:
-    def capture(self):
-        return tenant.get()
-
-    @contextmanager
-    def restored(self, value):
-        token = tenant.set(value)
-        try:
-            yield
-        finally:
-            tenant.reset(token)
-
-
 def test_a_custom_context_hook_propagates_to_the_run_and_its_children(drain, settings):
-    settings.DURABLE = {"CONTEXT": (f"{__name__}.TenantHook",)}
+    settings.DURABLE = {"CONTEXT": (TENANT_HOOK,)}
 
     @workflow(name="child")
     def child():
