@@ -25,7 +25,9 @@ from django_durable.database.reuse import (
 from django_durable.database.statements import fetch, text_array
 from django_durable.database.tenants import bind_request_tenants
 from django_durable.discovery import task_modules
+from django_durable.exceptions.messages import quoted
 from django_durable.inspection.arguments import HIDDEN, redact_arguments
+from django_durable.payloads.errors import restore
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.registry import Isolation
@@ -104,12 +106,14 @@ __all__ = [
     "pausing_timeouts",
     "prefork_sources",
     "process_pool",
+    "quoted",
     "read_error",
     "redact_arguments",
     "redacted",
     "redacts",
     "release_if_locked_out",
     "reset_connections",
+    "restore",
     "retry_later",
     "retry_while_locked",
     "settings",

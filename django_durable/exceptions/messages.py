@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from difflib import get_close_matches
 from typing import Any
 
@@ -98,6 +98,11 @@ def quoted(value: object, limit: int = 80) -> str:
 def first_line(error: BaseException) -> str:
     """Return the first line of an error's message, or of its repr if the message is empty."""
     return (str(error).strip() or repr(error)).splitlines()[0]
+
+
+def describe_losses(names: Sequence[str]) -> str:
+    """Return the note that names the arguments and attributes which a stored error lacks."""
+    return excerpt(f"not stored with this error: {', '.join(names)}", 2_000)
 
 
 def closest(name: str, known: Iterable[str]) -> str | None:

@@ -14,6 +14,7 @@ from django.utils import timezone
 
 from django_durable import compat
 from django_durable.core.task_logs import shows_repeated_lines
+from django_durable.exceptions.repetition import make_printable
 from django_durable.payloads.errors import RECORDED_TRACEBACK
 from django_durable.tasks.contract import (
     AnyTask,
@@ -78,6 +79,7 @@ def is_observed(signal: Signal, log_receiver: Callable[..., None]) -> bool:
 
 
 def describe_error(error: BaseException) -> TaskError:
+    make_printable(error)
     path = f"{type(error).__module__}.{type(error).__qualname__}"
     traceback = vars(error).get(RECORDED_TRACEBACK) or "".join(format_exception(error))
     return TaskError(exception_class_path=path, traceback=traceback)

@@ -38,8 +38,9 @@ from django_durable.core import durations
 from django_durable.core.cron import Cron
 from django_durable.exceptions import InvalidOption, PayloadUnreadable, ReferenceLost, UnknownModel
 from django_durable.payloads import errors, serializer
+from django_durable.payloads.error_state import MAX_REGISTERED
 from django_durable.testing import drain
-from tests.fuzz import watch
+from tests.fuzz import graphs, watch
 from tests.fuzz.inputs import TEXTS, Inputs, loaded_classes
 
 NOW = datetime(2027, 3, 28, tzinfo=UTC)
@@ -61,6 +62,20 @@ def read_error(text):
         serializer.encode_error(
             error
         ).encode()  # a run that fails with the error renders and records it again
+
+
+def write_error(given):
+    """Store an error that holds a circular, deep or wide value. A fault may also show as a hang."""
+    _, error = given
+    text = serializer.encode_error(error)
+    assert (
+        len(text) < MAX_REGISTERED
+        if isinstance(error, graphs.Registered)
+        else len(text) < 3 * errors.SIZE_BUDGET
+    )
+    restored = serializer.decode_error(text, in_body=True)
+    assert type(restored) is type(error)
+    serializer.encode_error(restored)  # A workflow that doesn't catch a step's error stores it again.
 
 
 def read_duration(text):
@@ -119,6 +134,7 @@ def real_export():
 READERS = {
     "payloads": (read_payload, lambda make: make.damaged(make.value())),
     "errors": (read_error, lambda make: make.damaged(make.error())),
+    "graphs": (write_error, lambda make: graphs.choose_error(make.random)),
     "durations": (read_duration, Inputs.duration),
     "cron": (read_cron, lambda make: (make.cron(), make.pick(["UTC", "Europe/Berlin", make.pick(TEXTS)]))),
     "exports": (read_export, lambda make: make.damaged(make.mutated(real_export(), make.value, 2))),
@@ -147,7 +163,8 @@ def fuzz(name, seeds):
         for fault in faults_of(read, given):
             if fault not in seen:
                 seen.add(fault)
-                print(f"{name}=1 --seed {seed}: {fault!a:.200}\n    {given!a:.1000}")
+                shown = given[0] if name == "graphs" else given  # A graph can't be printed.
+                print(f"{name}=1 --seed {seed}: {fault!a:.200}\n    {shown!a:.1000}")
     return not seen
 
 

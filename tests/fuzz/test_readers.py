@@ -20,7 +20,7 @@ from tests.fuzz import watch
 from tests.support.sizes import size
 from tests.support.workers import database_url
 
-INPUTS = {"payloads": 2000, "errors": 1000, "durations": 1000, "cron": 300, "exports": 20}
+INPUTS = {"payloads": 2000, "errors": 1000, "graphs": 15, "durations": 1000, "cron": 300, "exports": 20}
 
 
 @pytest.mark.django_db(transaction=True)

@@ -91,14 +91,15 @@ def describe_retry(reason: BaseException, message: Message, delay: float | None 
     """
     eta = message.get_time("eta") if delay is None else None
     cause = getattr(reason, "exc", None)
-    error = cause if isinstance(cause, BaseException) else reason
+    error = integration.encode_error(cause if isinstance(cause, BaseException) else reason)
     return {
         "state": states.RETRY,
-        "error": repr(error),
+        # This is only for display. Unlike the original error, its copy has no credentials.
+        "error": integration.quoted(integration.restore(error, in_body=True), 2_000),
         "due": eta.timestamp() if eta else time.time() + (delay or 0),
         "delay": 0,  # A worker of version 0.4.0 would sleep for this long after the run is due.
         "next": message.as_arguments(),
-        integration.RETRIED_ERROR: integration.encode_error(error),
+        integration.RETRIED_ERROR: error,
     }
 
 

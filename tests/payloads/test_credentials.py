@@ -1,0 +1,194 @@
+"""A stored error masks the known credentials wherever they occur, and leaves what its handler may need."""
+
+from __future__ import annotations
+
+import base64
+import re
+import socket
+import subprocess
+from dataclasses import dataclass
+from types import SimpleNamespace
+from typing import NamedTuple
+from urllib.parse import quote
+from uuid import UUID
+
+import psycopg
+import pytest
+import requests
+from django.utils.functional import SimpleLazyObject
+
+from django_durable import sleep, step, workflow
+from django_durable.exceptions import StepRetriesExhausted
+from django_durable.payloads.error_state import MAX_ARGUMENT, TEXT
+from django_durable.payloads.serializer import decode_error, encode_error
+from django_durable.testing import advance
+
+KEY = "dummy4Kq7/Zt1Vw8Xn3+Rb6Yc9Md2Lf5"
+MASK = "********"
+
+
+class Login(NamedTuple):
+    user: str
+    password: str
+
+
+@dataclass
+class Account:
+    details: object
+
+
+def is_stored(error, secret=KEY):
+    """Return whether any eight characters of the secret are stored, also in bytes."""
+    text = encode_error(error)
+    encoded = re.findall(r'byte\w+\\+",\\+"v\\+":\\+"([\w+/=]+)', text)
+    text += "".join(base64.b64decode(each).decode("latin-1") for each in encoded)
+    return any(secret[start : start + 8] in text for start in range(len(secret) - 7))
+
+
+def store(error):
+    return decode_error(encode_error(error))
+
+
+def holding(value):
+    error = RuntimeError("refused")
+    error.details = value
+    return error
+
+
+def with_note(text):
+    error = RuntimeError("refused")
+    error.add_note(text)
+    return error
+
+
+def caused_by(cause, message="failed"):
+    error = RuntimeError(message)
+    error.__cause__ = cause
+    return error
+
+
+def prepare(**options):
+    return requests.Request("GET", "https://shop.example/", **options).prepare()
+
+
+PLACES = {
+    "message": lambda key: RuntimeError(f"mysqldump -p{key} failed"),
+    "note": lambda key: with_note(f"with {key}"),
+    "cause": lambda key: caused_by(OSError(f"with {key}")),
+    "group": lambda key: ExceptionGroup(f"with {key}", [ValueError([key])]),
+    "attempts": lambda key: StepRetriesExhausted("pay", [ValueError(f"with {key}")] * 2),
+    "command": lambda key: subprocess.CalledProcessError(2, ["dump", key], stderr=key.encode()),
+    "URL": lambda key: requests.ConnectionError(request=prepare(params={"key": key})),
+    "path": lambda key: RuntimeError(f"https://shop.example/bot{quote(key)}/send"),
+    "dataclass": lambda key: holding(Account([Login("shop", key), {key: {1: {key}}}, key.encode()])),
+    "bytearray": lambda key: holding(bytearray(key.encode())),
+    "object": lambda key: holding(SimpleNamespace(login=key)),
+    "repr of an iterator": lambda key: holding([type("Rows", (), {"__repr__": lambda _: "." * 65 + key})()]),
+    "middle of a long message": lambda key: RuntimeError("." * (MAX_ARGUMENT // 2 - 16) + key + "." * TEXT),
+    "middle of a long string": lambda key: holding(["." * (TEXT // 2 - 16) + key + "." * TEXT]),
+    "end of long bytes": lambda key: holding(b"." * (TEXT - 16) + key.encode()),
+}
+
+
+@pytest.mark.parametrize("place", PLACES)
+def test_a_key_from_the_settings_is_masked_wherever_it_occurs(settings, place):
+    error = PLACES[place](KEY)
+    assert is_stored(error)
+    settings.SERVICE_API_KEY = KEY
+    assert not is_stored(error)
+    assert type(store(error)) is type(error)
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("EMAIL_HOST_PASSWORD", KEY),
+        ("AWS_SECRET_ACCESS_KEY", KEY),
+        ("SECRET_KEY_FALLBACKS", [KEY]),
+        ("ANYMAIL", {"MAILGUN_API_KEY": KEY}),
+        ("WAREHOUSES", [{"OPTIONS": {"passwd": KEY}}]),
+        ("SHARDS", {"default": {"LOCATION": [f"redis://shop:{quote(KEY, safe='')}@127.0.0.1/0"]}}),
+    ],
+)
+def test_credentials_are_found_in_each_kind_of_setting(settings, name, value):
+    setattr(settings, name, value)
+    assert str(store(RuntimeError(f"refused {KEY}"))) == f"refused {MASK}"
+
+
+def test_a_variable_that_is_set_after_the_first_error_is_masked(monkeypatch):
+    assert is_stored(RuntimeError(f"refused {KEY}"))
+    monkeypatch.setenv("VAULT_TOKEN", KEY)
+    assert not is_stored(RuntimeError(f"refused {KEY}"))
+
+
+def test_a_lazy_or_circular_setting_does_no_harm(settings):
+    settings.LAZY_TOKEN = SimpleLazyObject(lambda: pytest.fail("it was evaluated"))
+    settings.TREE = tree = {"TOKEN": KEY}
+    tree["parent"] = tree
+    assert not is_stored(RuntimeError(f"refused {KEY}"))
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"headers": {"Authorization": f"Bearer {KEY}"}},
+        {"headers": {"X-Api-Key": KEY.encode()}},
+        {"auth": ("api", KEY)},
+        {"auth": (KEY, "")},
+    ],
+    ids=["bearer", "bytes", "password", "user"],
+)
+def test_a_credential_that_a_request_has_sent_is_masked_in_the_other_errors_too(options):
+    error = caused_by(requests.ConnectionError(request=prepare(**options)), f"{KEY} was refused")
+    assert not is_stored(error)
+
+
+def test_even_a_weak_password_of_a_refused_connection_is_masked():
+    password = "marzipan"
+    with socket.socket() as closed, pytest.raises(psycopg.OperationalError) as raised:  # noqa: PT012
+        closed.bind(("127.0.0.1", 0))
+        psycopg.connect(host="127.0.0.1", port=closed.getsockname()[1], user="reader", password=password)
+    assert not is_stored(raised.value, password)
+    assert store(raised.value).pgconn.host == b"127.0.0.1"
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("BROKER_PASSWORD", "shop1"),
+        ("BROKER_PASSWORD", "inventory_service"),
+        ("EXPIRED_TOKEN", "AUTH_TOKEN_EXPIRED"),
+        ("INVALID_PASSWORD", "Use 12 characters or more."),
+        ("TENANT_KEY", KEY),
+        ("SHOP_API_URL", f"https://shop.example/?token={KEY}"),
+    ],
+)
+def test_ordinary_text_and_other_settings_are_left(settings, name, value):
+    setattr(settings, name, value)
+    assert str(store(RuntimeError(f"about {value}"))) == f"about {value}"
+
+
+def test_a_value_of_another_type_stays_readable(settings):
+    settings.SERVICE_API_KEY = key = "7d9f2c1e-4b6a-4f0e-9a3d-5c8b1e2f7a6d"
+    assert store(holding(Account([UUID(key), key]))).details == Account([UUID(key), MASK])
+
+
+@pytest.mark.django_db
+def test_a_workflow_reads_a_credential_only_if_the_error_passes_it_by_itself(settings):
+    settings.SERVICE_API_KEY, settings.REFRESH_TOKEN = KEY, KEY[::-1]
+
+    @step(name="credentials.call")
+    def call():
+        raise PermissionError(f"key={KEY}", KEY[::-1])
+
+    @workflow(name="credentials.read")
+    def read():
+        try:
+            call()
+        except PermissionError as error:
+            sleep(60)
+            return error.args
+
+    run = read.enqueue()
+    advance(100)
+    assert run.result_now == (f"key={MASK}", KEY[::-1])

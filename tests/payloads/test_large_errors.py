@@ -1,0 +1,147 @@
+"""Any error is stored with bounded work. What fits comes back whole, and a note names what was cut."""
+
+from __future__ import annotations
+
+import sys
+from collections import defaultdict
+from dataclasses import dataclass, field
+
+import pytest
+from django.test import override_settings
+
+from django_durable import Status, step, workflow
+from django_durable.payloads.serializer import decode_error, encode_error
+from django_durable.tasks import task
+from django_durable.testing import drain
+from tests.fuzz.graphs import NODES, PLACES, SHAPES, Node, Registered, as_attribute, build_graph
+
+TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+
+
+@dataclass(eq=False)
+class Category:
+    siblings: list = field(repr=False)
+
+
+class Report(dict):
+    """Like the ReturnDict of Django REST framework, this is pickled as a plain dict."""
+
+    def __reduce__(self):
+        return dict, (dict(self),)
+
+
+def store(error):
+    return decode_error(encode_error(error))
+
+
+def build_tangle():
+    return build_graph("dense", 30, NODES["dict"])
+
+
+def count_calls(function, *args):
+    calls = 0
+
+    def count(*_):
+        nonlocal calls
+        calls += 1
+
+    sys.setprofile(count)
+    try:
+        function(*args)
+    finally:
+        sys.setprofile(None)
+    return calls
+
+
+@pytest.mark.parametrize("convert", [list, tuple, set, dict.fromkeys])
+def test_a_container_that_fits_comes_back_whole(convert):
+    error = store(as_attribute(convert(range(8000))))
+    assert error.details == convert(range(8000))
+    assert not hasattr(error, "__notes__")
+
+
+def test_a_list_that_does_not_fit_is_cut_and_leaves_room_for_the_rest():
+    error = as_attribute(list(range(100_000)))
+    error.report = "x" * 100_000
+    error = store(error)
+    assert (error.details, len(error.report)) == (list(range(5000)), 100_000)
+    assert "part of details" in error.__notes__[0]
+
+
+def test_a_registered_error_may_be_larger_and_also_says_what_was_cut():
+    error = store(Registered(["x" * 200] * 6000))
+    assert (type(error), len(error.args[0])) == (Registered, 5000)
+    assert "registered data" in error.__notes__[0]
+
+
+@pytest.mark.parametrize("details", [Report(quantity=["required"]), defaultdict(list, quantity=["required"])])
+def test_a_dict_that_cannot_be_rebuilt_with_its_class_keeps_its_items(details):
+    assert store(as_attribute(details)).details == {"quantity": ["required"]}
+
+
+def test_a_simple_cycle_can_be_followed():
+    root = {"name": "all"}
+    root["children"] = [{"name": "books", "parent": root}]
+    assert store(ValueError(root)).args[0]["children"][0]["parent"]["name"] == "all"
+
+
+def test_objects_that_refer_to_each_other_are_restored_with_their_references():
+    root = Node([])
+    root.links += [Node([root]) for _ in range(500)]
+    restored = store(ValueError(root)).args[0]
+    assert [each.links[0] for each in restored.links] == [restored] * 500
+
+
+def test_an_argument_is_kept_if_its_repr_leaves_out_the_references():
+    siblings = []
+    siblings += [Category(siblings) for _ in range(12)]
+    assert type(store(ValueError(siblings[0])).args[0]) is Category
+
+
+def test_a_long_list_of_one_row_is_not_taken_for_a_circular_value():
+    rows = [{"id": 1}] * 600_000
+    error = ValueError(rows)
+    assert store(error).args[0][:2] == rows[:2]
+    assert error.args[0] is rows
+
+
+def test_only_the_argument_that_cannot_be_printed_is_replaced():
+    error = store(ValueError("duplicate", build_tangle(), {"line": 7}))
+    assert (error.args[0], type(error.args[1]), error.args[2]) == ("duplicate", str, {"line": 7})
+    assert "args[1]" in error.__notes__[0]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("node", "place"), [("dict", "argument"), ("dataclass", "attribute")])
+@pytest.mark.parametrize("shape", SHAPES)
+def test_the_work_grows_no_faster_than_the_size(shape, node, place):
+    small, large = (PLACES[place](build_graph(shape, size, NODES[node])) for size in (1000, 10_000))
+    # An error that doesn't fit is written twice.
+    assert count_calls(encode_error, large) < 2 * 11 * count_calls(encode_error, small)
+
+
+@step(max_attempts=2, interval=0)
+def import_in_a_step():
+    raise ValueError("duplicate", build_tangle())
+
+
+@workflow(name="large_errors.import")
+def import_in_a_workflow():
+    import_in_a_step()
+
+
+with override_settings(TASKS=TASKS):
+
+    @task(max_attempts=2, backoff=lambda error, result: 0)
+    def import_in_a_task():
+        raise ValueError("duplicate", build_tangle())
+
+
+@pytest.mark.django_db
+def test_a_circular_error_is_retried_logged_and_stored(caplog, settings):
+    settings.TASKS = TASKS
+    run, result = import_in_a_workflow.enqueue(), import_in_a_task.enqueue()
+    drain()
+    result.refresh()
+    assert (run.status, result.status) == (Status.ERROR, "FAILED")
+    assert caplog.text.count("duplicate") >= 4
