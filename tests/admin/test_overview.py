@@ -15,6 +15,7 @@ from django.db.models.functions import Now
 from django_durable import Status, enqueue_by_name, recv, sleep, step, workflow
 from django_durable.admin import overview
 from django_durable.exceptions import StepRetriesExhausted
+from django_durable.models.executor import OBSTACLES
 from django_durable.testing import drain, shift
 from tests.admin.runs import altered, run_in
 from tests.factories import ExecutorFactory, QueueFactory
@@ -276,3 +277,11 @@ def test_each_overview_section_requires_its_own_view_permission(client, mail, pe
     user.user_permissions.add(Permission.objects.get(codename=permission))
     client.force_login(user)
     assert set(re.findall(r'id="durable-(failures|queues)"', client.get(FRONT).text)) == parts
+
+
+def test_a_run_whose_write_is_refused_is_shown_with_a_link(admin_client):
+    run = enqueue_by_name("overview.refused")
+    ExecutorFactory(steps={OBSTACLES: [["write", run.id, 120]]})
+    page = unescape(admin_client.get(FRONT).text)
+    assert f"refusing a write of run '{run.id}'" in page
+    assert f"{FRONT}workflowstatus/{run.id}/" in page

@@ -37,7 +37,7 @@ from django.db.migrations.state import ProjectState
 from django.test import Client, override_settings
 from django.utils import timezone
 
-from django_durable import Status, control, send
+from django_durable import Status, control, health, send
 from django_durable.exceptions import TransitionRefused
 from tests.combinations import ledger, workflows
 from tests.combinations.features import FEATURES, Charge, EnqueuingTask
@@ -423,6 +423,26 @@ def open_transaction(world, ids):
     finally:
         may_commit.set()
         application.join()
+
+
+@event("refused write")
+def refused_write(world, ids):
+    """A trigger lacks a table when one of these runs stops executing. They wait with their results."""
+    listed = ", ".join(f"'{id}'" for id in ids)
+    execute(f"""
+        CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql
+        AS 'BEGIN PERFORM FROM audit; RETURN NULL; END';
+        CREATE TRIGGER audit AFTER UPDATE ON durable_workflow_status FOR EACH ROW
+        WHEN (NEW.id IN ({listed}) AND OLD.status = 'PENDING' AND NEW.status <> 'PENDING')
+        EXECUTE FUNCTION audit()
+    """)
+    ledger.GATE.touch()
+    world.expect(lambda: "refuses a write" in (ledger.FOLDER / "log").read_text(), "nothing was logged")
+    world.check_bystanders()
+    world.expect(lambda: any("refusing" in each for each in health.problems(1)), "stuck runs look healthy")
+    execute("CREATE TABLE audit ()")
+    world.settle()
+    world.check_no_restarts()
 
 
 @event("dump and restore", repeats=1)
