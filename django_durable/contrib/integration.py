@@ -9,6 +9,7 @@ from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.retry import Backoff
 from django_durable.database import clock
 from django_durable.database.connections import discard_connection, discard_if_lost
+from django_durable.database.errors import is_refused_write
 from django_durable.database.locks import retry_while_locked
 from django_durable.database.retry import (
     OUTAGE_BACKOFF,
@@ -25,9 +26,8 @@ from django_durable.database.reuse import (
 from django_durable.database.statements import fetch, text_array
 from django_durable.database.tenants import bind_request_tenants
 from django_durable.discovery import task_modules
-from django_durable.exceptions.messages import quoted
 from django_durable.inspection.arguments import HIDDEN, redact_arguments
-from django_durable.payloads.errors import restore
+from django_durable.payloads.errors import summary
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.registry import Isolation
@@ -97,6 +97,7 @@ __all__ = [
     "is_draining",
     "is_in_transaction",
     "is_owned",
+    "is_refused_write",
     "is_repeated",
     "is_task_process",
     "is_terminated",
@@ -106,17 +107,16 @@ __all__ = [
     "pausing_timeouts",
     "prefork_sources",
     "process_pool",
-    "quoted",
     "read_error",
     "redact_arguments",
     "redacted",
     "redacts",
     "release_if_locked_out",
     "reset_connections",
-    "restore",
     "retry_later",
     "retry_while_locked",
     "settings",
+    "summary",
     "task_modules",
     "text_array",
     "transaction",

@@ -16,12 +16,14 @@ import psycopg
 import pytest
 import requests
 from django.utils.functional import SimpleLazyObject
+from django.utils.safestring import mark_safe
 
 from django_durable import sleep, step, workflow
 from django_durable.exceptions import StepRetriesExhausted
 from django_durable.payloads.error_state import MAX_ARGUMENT, TEXT
 from django_durable.payloads.serializer import decode_error, encode_error
 from django_durable.testing import advance
+from tests.fuzz.graphs import Registered
 
 KEY = "dummy4Kq7/Zt1Vw8Xn3+Rb6Yc9Md2Lf5"
 MASK = "********"
@@ -77,10 +79,11 @@ PLACES = {
     "cause": lambda key: caused_by(OSError(f"with {key}")),
     "group": lambda key: ExceptionGroup(f"with {key}", [ValueError([key])]),
     "attempts": lambda key: StepRetriesExhausted("pay", [ValueError(f"with {key}")] * 2),
-    "command": lambda key: subprocess.CalledProcessError(2, ["dump", key], stderr=key.encode()),
+    "command": lambda key: subprocess.CalledProcessError(2, ["dump", key], stderr=f"bad {key}".encode()),
     "URL": lambda key: requests.ConnectionError(request=prepare(params={"key": key})),
     "path": lambda key: RuntimeError(f"https://shop.example/bot{quote(key)}/send"),
     "dataclass": lambda key: holding(Account([Login("shop", key), {key: {1: {key}}}, key.encode()])),
+    "safe string": lambda key: holding([mark_safe(f"<a href='?key={key}'>")]),
     "bytearray": lambda key: holding(bytearray(key.encode())),
     "object": lambda key: holding(SimpleNamespace(login=key)),
     "repr of an iterator": lambda key: holding([type("Rows", (), {"__repr__": lambda _: "." * 65 + key})()]),
@@ -105,6 +108,10 @@ def test_a_key_from_the_settings_is_masked_wherever_it_occurs(settings, place):
         ("EMAIL_HOST_PASSWORD", KEY),
         ("AWS_SECRET_ACCESS_KEY", KEY),
         ("SECRET_KEY_FALLBACKS", [KEY]),
+        ("FROM_A_FILE_TOKEN", f"{KEY}\n"),
+        ("WEBHOOK_SECRET", KEY.encode()),
+        ("API_KEYS", {"shop": KEY}),
+        ("API_KEYS", f"other,{KEY}"),
         ("ANYMAIL", {"MAILGUN_API_KEY": KEY}),
         ("WAREHOUSES", [{"OPTIONS": {"passwd": KEY}}]),
         ("SHARDS", {"default": {"LOCATION": [f"redis://shop:{quote(KEY, safe='')}@127.0.0.1/0"]}}),
@@ -134,9 +141,10 @@ def test_a_lazy_or_circular_setting_does_no_harm(settings):
         {"headers": {"Authorization": f"Bearer {KEY}"}},
         {"headers": {"X-Api-Key": KEY.encode()}},
         {"auth": ("api", KEY)},
-        {"auth": (KEY, "")},
+        {"auth": (KEY, "X")},
+        {"headers": {"Proxy-Authorization": "Basic abcde", "Authorization": f'Token token="{KEY}"'}},
     ],
-    ids=["bearer", "bytes", "password", "user"],
+    ids=["bearer", "bytes", "password", "user", "parameter"],
 )
 def test_a_credential_that_a_request_has_sent_is_masked_in_the_other_errors_too(options):
     error = caused_by(requests.ConnectionError(request=prepare(**options)), f"{KEY} was refused")
@@ -156,6 +164,7 @@ def test_even_a_weak_password_of_a_refused_connection_is_masked():
     ("name", "value"),
     [
         ("BROKER_PASSWORD", "shop1"),
+        ("BROKER_PASSWORD", "postgres\n"),
         ("BROKER_PASSWORD", "inventory_service"),
         ("EXPIRED_TOKEN", "AUTH_TOKEN_EXPIRED"),
         ("INVALID_PASSWORD", "Use 12 characters or more."),
@@ -166,6 +175,12 @@ def test_even_a_weak_password_of_a_refused_connection_is_masked():
 def test_ordinary_text_and_other_settings_are_left(settings, name, value):
     setattr(settings, name, value)
     assert str(store(RuntimeError(f"about {value}"))) == f"about {value}"
+
+
+@pytest.mark.parametrize("error", [ValueError(KEY), ValueError(KEY.encode()), Registered(KEY)], ids=repr)
+def test_a_credential_that_is_by_itself_an_argument_is_left(settings, error):
+    settings.SERVICE_API_KEY = KEY
+    assert store(error).args == store(holding(error)).details.args == error.args
 
 
 def test_a_value_of_another_type_stays_readable(settings):

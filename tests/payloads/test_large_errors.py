@@ -5,11 +5,14 @@ from __future__ import annotations
 import sys
 from collections import defaultdict
 from dataclasses import dataclass, field
+from types import SimpleNamespace
 
+import pydantic
 import pytest
 from django.test import override_settings
 
 from django_durable import Status, step, workflow
+from django_durable.exceptions import repetition
 from django_durable.payloads.serializer import decode_error, encode_error
 from django_durable.tasks import task
 from django_durable.testing import drain
@@ -21,6 +24,10 @@ TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 @dataclass(eq=False)
 class Category:
     siblings: list = field(repr=False)
+
+
+class Peer(pydantic.BaseModel):
+    siblings: object = pydantic.Field(repr=False)
 
 
 class Report(dict):
@@ -79,6 +86,25 @@ def test_a_dict_that_cannot_be_rebuilt_with_its_class_keeps_its_items(details):
     assert store(as_attribute(details)).details == {"quantity": ["required"]}
 
 
+def test_such_a_dict_does_not_crowd_out_the_value_that_holds_it():
+    rows = Report(dict.fromkeys(range(4000), "x" * 200))
+    assert store(as_attribute({"rows": rows, "code": 7})).details["code"] == 7
+
+
+def test_a_tree_whose_nodes_know_their_parent_keeps_its_top():
+    root = build_graph("tree with parents", 4, NODES["dict"])
+    assert store(as_attribute(root)).details["links"][0]["links"][0]["name"] == "books"
+    with pytest.raises(pydantic.ValidationError) as raised:
+        pydantic.TypeAdapter(int).validate_python(root)
+    assert type(store(raised.value)) is pydantic.ValidationError
+
+
+def test_objects_that_share_a_large_value_are_kept():
+    catalogue = SimpleNamespace(prices=list(range(1000)))
+    lines = store(ValueError([SimpleNamespace(catalogue=catalogue) for _ in range(600)])).args[0]
+    assert lines[599].catalogue == catalogue
+
+
 def test_a_simple_cycle_can_be_followed():
     root = {"name": "all"}
     root["children"] = [{"name": "books", "parent": root}]
@@ -92,10 +118,11 @@ def test_objects_that_refer_to_each_other_are_restored_with_their_references():
     assert [each.links[0] for each in restored.links] == [restored] * 500
 
 
-def test_an_argument_is_kept_if_its_repr_leaves_out_the_references():
+@pytest.mark.parametrize("kind", [Category, Peer])
+def test_an_argument_is_kept_if_its_repr_leaves_out_the_references(kind):
     siblings = []
-    siblings += [Category(siblings) for _ in range(12)]
-    assert type(store(ValueError(siblings[0])).args[0]) is Category
+    siblings += [kind(siblings=siblings) for _ in range(12)]
+    assert type(store(ValueError(siblings[0])).args[0]).__name__ == kind.__name__
 
 
 def test_a_long_list_of_one_row_is_not_taken_for_a_circular_value():
@@ -114,7 +141,8 @@ def test_only_the_argument_that_cannot_be_printed_is_replaced():
 @pytest.mark.slow
 @pytest.mark.parametrize(("node", "place"), [("dict", "argument"), ("dataclass", "attribute")])
 @pytest.mark.parametrize("shape", SHAPES)
-def test_the_work_grows_no_faster_than_the_size(shape, node, place):
+def test_the_work_grows_no_faster_than_the_size(shape, node, place, monkeypatch):
+    monkeypatch.setattr(repetition, "PRINTED_ALLOWANCE", 100_000)  # Counting the calls is slow.
     small, large = (PLACES[place](build_graph(shape, size, NODES[node])) for size in (1000, 10_000))
     # An error that doesn't fit is written twice.
     assert count_calls(encode_error, large) < 2 * 11 * count_calls(encode_error, small)

@@ -92,10 +92,10 @@ def describe_retry(reason: BaseException, message: Message, delay: float | None 
     eta = message.get_time("eta") if delay is None else None
     cause = getattr(reason, "exc", None)
     error = integration.encode_error(cause if isinstance(cause, BaseException) else reason)
+    shown = integration.summary(error)  # Unlike the error's repr, this has no credentials.
     return {
         "state": states.RETRY,
-        # This is only for display. Unlike the original error, its copy has no credentials.
-        "error": integration.quoted(integration.restore(error, in_body=True), 2_000),
+        "error": f"{shown.type}: {shown.message}",
         "due": eta.timestamp() if eta else time.time() + (delay or 0),
         "delay": 0,  # A worker of version 0.4.0 would sleep for this long after the run is due.
         "next": message.as_arguments(),
