@@ -58,6 +58,7 @@ class PassingProblem(StrEnum):
 
     UNFIT_TABLE = "unfit_table"
     FULL_DISK = "full_disk"
+    REFUSED_CHECKPOINT = "refused_checkpoint"  # of an atomic step, which was therefore rolled back
 
 
 class Backoff(NamedTuple):

@@ -10,6 +10,7 @@ import pytest
 from tests.docs.blocks import blocks
 from tests.stack.processes import Process, find_program, until
 from tests.stages import only_if_thorough
+from tests.support.projects import add_celery
 
 WORKFLOWS = """
     import time
@@ -46,6 +47,15 @@ WORKFLOWS = """
     def sell():
         charge()
         return "sold"
+
+    @workflow(name="book")
+    def book():
+        charge()
+        step(name="save", atomic=True)(note)("save")
+
+    @workflow(name="async mail")
+    async def async_mail():
+        note("mail")
 
     @workflow(name="mail")
     def mail():
@@ -98,6 +108,7 @@ ENDING = (
     "UPDATE ON durable_workflow_status",
     "NEW.name = 'sell' AND OLD.status = 'PENDING' AND NEW.status <> 'PENDING'",
 )
+CHECKPOINTS = "INSERT ON durable_step_output"
 DROP_TRIGGER = "DROP FUNCTION audit CASCADE"
 # How the database comes to refuse a write of the workflow "sell", and how it accepts it again.
 REFUSALS = {
@@ -111,7 +122,7 @@ REFUSALS = {
     ),
     "trigger that raises": (TRIGGER.format("RAISE ''the audit failed''", *ENDING), DROP_TRIGGER),
     "checkpoint": (
-        TRIGGER.format("PERFORM FROM missing", "INSERT ON durable_step_output", "NEW.step > 0"),
+        TRIGGER.format("PERFORM FROM missing", CHECKPOINTS, "NEW.step > 0"),
         DROP_TRIGGER,
     ),
 }
@@ -144,8 +155,10 @@ class Shop:
         self.postgres.query(find_sql("ON ALL SEQUENCES"))
         self.project.environment["DATABASE_URL"] = self.postgres.url(user="worker")
 
-    def list_problems(self):
-        return self.project.python("from django_durable import health; print(health.problems(0.5))")
+    def list_problems(self, deep=False):
+        return self.project.python(
+            f"from django_durable import health; print(health.problems(0.5, deep={deep}))"
+        )
 
 
 @pytest.fixture
@@ -172,6 +185,51 @@ def test_a_refused_run_waits_visibly_with_its_result_while_others_go_on(shop, po
     worker.until(lambda: shop.get_status(odd) == "SUCCESS")
     worker.until(lambda: odd not in shop.list_problems())
     assert shop.notes == ["charge", "mail"]
+
+
+def test_an_atomic_step_whose_checkpoint_is_refused_gets_another_attempt(shop, postgres, project):
+    postgres.query(TRIGGER.format("PERFORM FROM missing", CHECKPOINTS, "NEW.name = 'save'"))
+    run = shop.enqueue("book")
+    project.manage("run_queues", "--burst")
+    assert "refuses to record" in shop.list_problems(deep=True)
+    assert "refused its checkpoint" in project.manage("durable_runs", "show", run)
+
+    postgres.query(DROP_TRIGGER)
+    project.python(f"from django_durable import control; control.set_delay({run!r}, delay=0)")
+    project.manage("run_queues", "--burst")
+    assert (shop.get_status(run), shop.notes) == ("SUCCESS", ["charge", "save", "save"])
+
+
+@pytest.mark.parametrize("pool", ["threads", "prefork"])
+def test_a_celery_task_whose_checkpoint_is_refused_keeps_its_result(shop, postgres, project, pool):
+    add_celery(project).write("settings.py", f"CELERY_WORKER_POOL = {pool!r}")
+    project.manage("migrate")
+    postgres.query(TRIGGER.format("PERFORM FROM missing", CHECKPOINTS, "NEW.workflow_id = 'odd'"))
+    project.python("from app.tasks import say; say.apply_async(['hello'], task_id='odd')")
+    worker = project.worker().says("refuses a write of run 'odd'")
+
+    postgres.query(DROP_TRIGGER)
+    worker.until(lambda: shop.get_status("odd") != "PENDING")
+    assert (shop.get_status("odd"), worker.output.count("said hello")) == ("SUCCESS", 1)
+    assert "hello" in project.python(
+        "from app.tasks import say; print(say.AsyncResult('odd').get(timeout=5))"
+    )
+
+
+def test_a_worker_stops_claiming_while_many_runs_are_refused(shop, postgres, project):
+    postgres.query(TRIGGER.format("PERFORM FROM missing", ENDING[0], "NEW.completed_at IS NOT NULL"))
+    postgres.query("SELECT durable_enqueue('async mail') FROM generate_series(1, 60)")
+    worker = project.worker()
+    worker.until(lambda: worker.output.count("refuses a write") > 50)
+    later = shop.enqueue("async mail")
+    worker.until(lambda: "refusing" in shop.list_problems())  # Meanwhile, the worker has polled.
+    assert shop.get_status(later) == "ENQUEUED"
+
+    postgres.query(DROP_TRIGGER)
+    worker.until(lambda: shop.get_status(later) == "SUCCESS")
+    assert worker.stop() == 0
+    assert postgres.query("SELECT DISTINCT status FROM durable_workflow_status") == [("SUCCESS",)]
+    assert len(shop.notes) == 61
 
 
 def test_a_refused_run_can_be_cancelled(shop, postgres, project):

@@ -171,6 +171,11 @@ def _explain_extra_attempt(retry: Reason, problem: str, number: int) -> Reason:
     if problem == PassingProblem.FULL_DISK:
         text = _("The database's disk was full, so the step gets extra attempt %(number)s of %(most)s.")
         todo = _("free some space, or else steps will be undone.")
+    elif problem == PassingProblem.REFUSED_CHECKPOINT:
+        text = _(
+            "The database refused its checkpoint, so the step gets extra attempt %(number)s of %(most)s."
+        )
+        todo = _("fix the trigger or policy that the error names.")
     else:
         text = _("A table didn't match its model, so the step gets extra attempt %(number)s of %(most)s.")
         todo = _("migrate and replace the old workers, or else steps will be undone.")

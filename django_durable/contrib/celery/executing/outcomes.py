@@ -25,6 +25,7 @@ from celery.backends.base import DisabledBackend
 from celery.exceptions import Retry, TimeLimitExceeded
 from celery.local import Proxy
 from celery.utils.saferepr import saferepr
+from django.db import Error
 
 from django_durable.contrib import integration
 from django_durable.contrib.celery.blocking import allow_on_event_loop, is_on_event_loop
@@ -114,7 +115,15 @@ def _commit_success(attempt: Attempt, backend: Any, value: Any, request: Any, st
         if not keep_trying(integration.is_owned):
             raise Superseded(context.fence)
         keep_trying(partial(backend.mark_as_done, request.id, value, request, store_result))
-    commit(attempt, ending, result=result, writes=writes)
+    try:
+        commit(attempt, ending, result=result, writes=writes)
+    except Error as error:
+        if writes or not integration.is_refused_write(error):
+            raise
+        # Leave the checkpoint to the worker, which keeps it until the database accepts it.
+        if result is not None:
+            _store_if_owned(partial(backend.mark_as_done, request.id, value, request, store_result))
+        attempt.outcome = ending
 
 
 def commit_failure(attempt: Attempt, error: BaseException) -> None:
