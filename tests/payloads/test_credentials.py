@@ -105,7 +105,7 @@ def test_a_key_from_the_settings_is_masked_wherever_it_occurs(settings, place):
 @pytest.mark.parametrize(
     ("name", "value"),
     [
-        ("EMAIL_HOST_PASSWORD", KEY),
+        ("SMTP_PASSWORD", KEY),
         ("AWS_SECRET_ACCESS_KEY", KEY),
         ("SECRET_KEY_FALLBACKS", [KEY]),
         ("FROM_A_FILE_TOKEN", f"{KEY}\n"),
