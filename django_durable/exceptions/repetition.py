@@ -22,6 +22,7 @@ CONTAINERS = (dict, list, tuple, set, frozenset, deque, SimpleNamespace, UserDic
 PRINTED_ALLOWANCE = 3_000_000
 STORED_ALLOWANCE = 500_000
 REPEATS = 16  # how many more may be repeated for each distinct value
+MAX_STORED_DEPTH = 500  # No deeper value can be converted to JSON, so it needn't be measured.
 CHARACTERS_PER_VALUE = 100  # A long string counts as several values.
 
 
@@ -42,6 +43,8 @@ class RepetitionBudget:
         """Return whether the value is within the budget, and deduct what it repeats."""
         path: dict[int, Iterator[Any]] = {0: iter([value])}  # the remaining members of each open container
         while path:
+            if len(path) > MAX_STORED_DEPTH and not self._is_printing:
+                return False
             for part in next(reversed(path.values())):
                 if id(part) in path:
                     if self._is_printing:  # repr() stops at a circular reference, but JSON can't.
