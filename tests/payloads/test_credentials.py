@@ -23,7 +23,7 @@ from django_durable.exceptions import StepRetriesExhausted
 from django_durable.payloads.error_state import MAX_ARGUMENT, TEXT
 from django_durable.payloads.serializer import decode_error, encode_error
 from django_durable.testing import advance
-from tests.fuzz.graphs import Registered
+from tests.fuzz.graphs import Registered, as_attribute
 
 KEY = "dummy4Kq7/Zt1Vw8Xn3+Rb6Yc9Md2Lf5"
 MASK = "********"
@@ -51,12 +51,6 @@ def store(error):
     return decode_error(encode_error(error))
 
 
-def holding(value):
-    error = RuntimeError("refused")
-    error.details = value
-    return error
-
-
 def with_note(text):
     error = RuntimeError("refused")
     error.add_note(text)
@@ -82,14 +76,16 @@ PLACES = {
     "command": lambda key: subprocess.CalledProcessError(2, ["dump", key], stderr=f"bad {key}".encode()),
     "URL": lambda key: requests.ConnectionError(request=prepare(params={"key": key})),
     "path": lambda key: RuntimeError(f"https://shop.example/bot{quote(key)}/send"),
-    "dataclass": lambda key: holding(Account([Login("shop", key), {key: {1: {key}}}, key.encode()])),
-    "safe string": lambda key: holding([mark_safe(f"<a href='?key={key}'>")]),
-    "bytearray": lambda key: holding(bytearray(key.encode())),
-    "object": lambda key: holding(SimpleNamespace(login=key)),
-    "repr of an iterator": lambda key: holding([type("Rows", (), {"__repr__": lambda _: "." * 65 + key})()]),
+    "dataclass": lambda key: as_attribute(Account([Login("shop", key), {key: {1: {key}}}, key.encode()])),
+    "safe string": lambda key: as_attribute([mark_safe(f"<a href='?key={key}'>")]),
+    "bytearray": lambda key: as_attribute(bytearray(key.encode())),
+    "object": lambda key: as_attribute(SimpleNamespace(login=key)),
+    "repr of an iterator": lambda key: as_attribute(
+        [type("Rows", (), {"__repr__": lambda _: "." * 65 + key})()]
+    ),
     "middle of a long message": lambda key: RuntimeError("." * (MAX_ARGUMENT // 2 - 16) + key + "." * TEXT),
-    "middle of a long string": lambda key: holding(["." * (TEXT // 2 - 16) + key + "." * TEXT]),
-    "end of long bytes": lambda key: holding(b"." * (TEXT - 16) + key.encode()),
+    "middle of a long string": lambda key: as_attribute(["." * (TEXT // 2 - 16) + key + "." * TEXT]),
+    "end of long bytes": lambda key: as_attribute(b"." * (TEXT - 16) + key.encode()),
 }
 
 
@@ -180,12 +176,12 @@ def test_ordinary_text_and_other_settings_are_left(settings, name, value):
 @pytest.mark.parametrize("error", [ValueError(KEY), ValueError(KEY.encode()), Registered(KEY)], ids=repr)
 def test_a_credential_that_is_by_itself_an_argument_is_left(settings, error):
     settings.SERVICE_API_KEY = KEY
-    assert store(error).args == store(holding(error)).details.args == error.args
+    assert store(error).args == store(as_attribute(error)).details.args == error.args
 
 
 def test_a_value_of_another_type_stays_readable(settings):
     settings.SERVICE_API_KEY = key = "7d9f2c1e-4b6a-4f0e-9a3d-5c8b1e2f7a6d"
-    assert store(holding(Account([UUID(key), key]))).details == Account([UUID(key), MASK])
+    assert store(as_attribute(Account([UUID(key), key]))).details == Account([UUID(key), MASK])
 
 
 @pytest.mark.django_db

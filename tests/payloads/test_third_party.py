@@ -46,6 +46,17 @@ def test_a_pydantic_validation_error_is_restored_with_its_errors(number):
     assert (str(back), repr(back.errors())) == (str(error), repr(error.errors()))
 
 
+def test_a_validation_error_of_rest_framework_keeps_its_detail():
+    serializers = pytest.importorskip("rest_framework.serializers")
+
+    class Line(serializers.Serializer):
+        quantity = serializers.IntegerField()
+
+    error = provoked(Line(data={}).is_valid, raise_exception=True)
+    back = again(error)
+    assert (back.detail, back.get_codes()) == (error.detail, {"quantity": ["required"]})
+
+
 def test_an_lxml_syntax_error_is_restored_with_its_position_and_error_log():
     etree = pytest.importorskip("lxml.etree")
     error = provoked(etree.fromstring, "<a><b></a>")
