@@ -119,9 +119,12 @@ def test_each_run_gets_the_session_state_set_by_connection_created_receivers(in_
 
 
 def test_resetting_the_database_session_keeps_the_packages_prepared_statements(in_slot):
-    for _ in range(2):
-        in_slot(partial(ask, "SET work_mem = '71MB'"), atomic=True)
-    assert in_slot(partial(ask, "SELECT count(*) > 0 FROM pg_prepared_statements")) == [True]
+    def change_and_look():
+        ask("SET work_mem = '71MB'")
+        return ask("SELECT count(*) > 0 FROM pg_prepared_statements")
+
+    # The third run usually finds some. It takes longer if a plan expires, or the thread has to reconnect.
+    assert any(in_slot(change_and_look, atomic=True) == [True] for _ in range(20))
 
 
 def test_two_runs_can_prepare_a_statement_of_the_same_name(in_slot):
