@@ -5,6 +5,8 @@ w.id, w.claim_token, w.name, w.queue, w.input, w.serialization, w.attempt, w.max
     w.parent_id, w.headers, w.rank, w.seq,
     (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = w.id LIMIT 1) IS NOT NULL,
     w.executor_id,
-    -- The first operand is always true. It makes the claim of a task wait for the disk, because a task whose claim was lost
-    -- in a server crash would start again without any record of its interruption.
-    CASE WHEN w.headers ? 'task' THEN {{commit_to_disk}} END IS DISTINCT FROM '' AND {{was_interrupted w.activity}}
+    -- The outer condition is always true. It makes the claim of a task wait for the disk, because a task whose claim was
+    -- lost in a server crash would start again without any record of its interruption. Unlike AND, CASE must evaluate it.
+    CASE WHEN (CASE WHEN w.headers ? 'task' THEN {{commit_to_disk}} END) IS DISTINCT FROM ''
+        THEN {{was_interrupted w.activity}}
+    END
