@@ -25,7 +25,7 @@ from typing import (
 
 from asgiref.sync import markcoroutinefunction, sync_to_async
 
-from django_durable.core.bulk_calls import Calls, parse_calls
+from django_durable.core.bulk_calls import Calls, map_calls, parse_calls
 from django_durable.core.options import CreatedVia, OnDuplicate, Options, list_options
 from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import mark_alters_data
@@ -292,8 +292,7 @@ class Enqueuer(Generic[P, R]):
             runs = fulfil.enqueue_many(((order_id,), {}) for order_id in [1, 2, 3])
         """
         checked = parse_calls(calls)
-        for args, kwargs in checked:
-            self.declaration.check_call(args, kwargs)
+        map_calls(lambda call: self.declaration.check_call(*call), checked)
         handles: list[Handle] = _import_children().enqueue_many(self.declaration.name, self.options, checked)
         return handles
 

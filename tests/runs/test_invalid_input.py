@@ -277,6 +277,25 @@ def test_enqueue_many_reports_the_index_of_an_item_that_is_not_an_args_and_kwarg
     assert not WorkflowStatus.objects.exists()
 
 
+@pytest.mark.parametrize(
+    ("call", "error"),
+    [
+        (((), {"wrong": 1}), TypeError),
+        ((("acme", object()), {}), NotSerializable),
+        ((("\x00", 1), {}), InvalidIdentifier),
+    ],
+    ids=["parameter", "argument", "key"],
+)
+def test_enqueue_many_reports_the_index_of_an_invalid_call(call, error):
+    @workflow(name="per_customer", partition_key="{customer}")
+    def per_customer(customer, order):
+        pass
+
+    with pytest.raises(error, match=r"call 2\b"):
+        per_customer.enqueue_many([(("acme", 1), {}), (("acme", 2), {}), call])
+    assert not WorkflowStatus.objects.exists()
+
+
 def test_an_enqueue_on_a_deleted_queue_logs_a_warning(caplog):
     queue = Queue.objects.create(name="fleeting")
     echo.using(queue="fleeting").enqueue()

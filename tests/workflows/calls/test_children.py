@@ -24,6 +24,7 @@ from django_durable import (
 from django_durable.exceptions import (
     ChildCancelled,
     InvalidOption,
+    NotSerializable,
     OutsideWorkflow,
     ResultTimeout,
     StepFailed,
@@ -157,6 +158,22 @@ def test_enqueue_many_in_a_workflow_is_recorded_as_one_step(drain, double):
     drain()
     assert run.result() == [0, 2, 4, 6, 8]
     assert [step.name for step in run.steps()] == ["durable.enqueue_many", *["durable.result"] * 5]
+
+
+def test_the_error_for_an_unstorable_argument_has_a_position_only_in_enqueue_many(drain, double):
+    @workflow(name="parent")
+    def parent(is_many):
+        if is_many:
+            double.enqueue_many([((1,), {}), ((object(),), {})])
+        double.enqueue(object())
+
+    many, single = parent.enqueue(True), parent.enqueue(False)
+    drain()
+    with pytest.raises(NotSerializable, match=r"call 1\b"):
+        many.result()
+    with pytest.raises(NotSerializable) as caught:
+        single.result()
+    assert "enqueue_many" not in str(caught.value)
 
 
 def test_enqueueing_a_child_with_an_existing_id_returns_that_run_unless_the_workflow_differs(
