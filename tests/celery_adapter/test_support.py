@@ -16,13 +16,18 @@ from django_durable import retrieve
 from django_durable.contrib.celery import support
 from tests.celery_adapter.project import CONFIG
 
+# Settings with these prefixes belong to other result backends, which still read them.
+BACKEND_PREFIXES = """
+    arangodb azureblockblob cache cassandra cosmosdbsql couchbase database elasticsearch gcs mongodb redis s3
+"""
+
 
 def check():
     return "\n".join(str(each) for each in run_checks(tags=["durable"]) if each.id[-3:-1] == "03")
 
 
 def test_the_support_table_covers_every_celery_setting():
-    names = {name for name in DEFAULTS if name.partition("_")[0] not in support.BACKEND_PREFIXES}
+    names = {name for name in DEFAULTS if name.partition("_")[0] not in BACKEND_PREFIXES.split()}
     assert names - set(support.SETTINGS) == set()
 
 

@@ -49,7 +49,7 @@ from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.row_keys import RowKey
 from django_durable.runs.reasons.causes import format_time
 
-# These filters only compare a column.
+# These filters read only one short column of each run, so they may scan more runs than a search does.
 CHEAP = frozenset({"queue", "name", "version", "level", "interrupted"})
 KEYS = {"id", "tool", "arguments"}
 

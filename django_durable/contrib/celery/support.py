@@ -49,11 +49,6 @@ REPEATS = "A task runs again if its worker dies. Make it safe to repeat, or use 
 PRIORITIES = "Priorities need no setup. A higher one starts first, which is the opposite of Redis's order."
 SLOTS = "Choose the number of tasks with `run_queues --slots`."
 
-# Settings with these prefixes belong to other result backends, which still read them.
-BACKEND_PREFIXES = honoured("""
-    arangodb azureblockblob cache cassandra cosmosdbsql couchbase database elasticsearch gcs mongodb redis s3
-""")
-
 # These are reported unless the project has chosen the prefork pool.
 PREFORK_SETTINGS = honoured("worker_concurrency worker_max_memory_per_child worker_max_tasks_per_child")
 
