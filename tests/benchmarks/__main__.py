@@ -33,21 +33,29 @@ BENCHMARKS = (
 )
 # These count buffers or bytes in tables that they have put in a certain state.
 WITHOUT_AUTOVACUUM = ("claim", "cost", "growth", "pinned")
+ACCEPT_ROUND_TRIP = ("celery", "enqueue", "ordinary", "shapes")
 ROOT = Path(__file__).resolve().parents[2]
 
 
 def main() -> None:
     given = arguments()
     sys.path.insert(0, str(ROOT / "example_project"))
+    from tests.benchmarks import distance, server
+
+    url = server.start(given.postgres, autovacuum=given.benchmark not in WITHOUT_AUTOVACUUM)
+    with distance.distant_database(url, given.round_trip) as url:
+        os.environ["DATABASE_URL"] = url
+        if given.benchmark in ACCEPT_ROUND_TRIP:
+            print(f"SELECT 1 takes {distance.measure_round_trip(url):.2f} ms.")
+        run(given)
+
+
+def run(given: argparse.Namespace) -> None:
     from tests.benchmarks import server, shapes
 
     if given.benchmark == "shapes":
-        options = {name: getattr(given, name) for name in ("against", "scale", "rounds", "postgres")}
-        shapes.run(given.only, path=given.json, **options)
+        shapes.run(given.only, against=given.against, scale=given.scale, rounds=given.rounds, path=given.json)
         return
-    os.environ["DATABASE_URL"] = server.start(
-        given.postgres, autovacuum=given.benchmark not in WITHOUT_AUTOVACUUM
-    )
     os.environ["DJANGO_SETTINGS_MODULE"] = "tests.settings"
     if given.benchmark == "servers":
         os.environ["SECOND_DATABASE_URL"] = server.start(given.postgres)
@@ -65,6 +73,8 @@ def main() -> None:
         sizes["scripted"] = True
     if given.benchmark == "ordinary":
         sizes = {"rounds": given.rounds, "scale": given.scale, "one_core": given.one_core}
+    if given.benchmark == "celery":
+        sizes = {"round_trip": given.round_trip}
     benchmark.run(given.quick, tuple(given.only), **sizes).write(given.json)
 
 
@@ -99,6 +109,13 @@ def arguments() -> argparse.Namespace:
     parser.add_argument(
         "--one-core", action="store_true", help="ordinary only: confine each worker to one core (Linux)"
     )
+    parser.add_argument(
+        "--round-trip",
+        type=float,
+        default=0.0,
+        metavar="MS",
+        help=f"{', '.join(ACCEPT_ROUND_TRIP)} only: simulate a network with this round trip",
+    )
     parser.add_argument("--json", metavar="FILE")
     parser.add_argument("--postgres", choices=("embedded", "system"), default="embedded")
     given = parser.parse_intermixed_args()
@@ -106,6 +123,10 @@ def arguments() -> argparse.Namespace:
         parser.error("--scale and --rounds must be positive")
     if given.against and given.benchmark != "shapes":
         parser.error("only shapes takes --against")
+    if not 0 <= given.round_trip <= 1000:
+        parser.error("--round-trip must be between 0 and 1000 milliseconds")
+    if given.round_trip and given.benchmark not in ACCEPT_ROUND_TRIP:
+        parser.error(f"only these take --round-trip: {', '.join(ACCEPT_ROUND_TRIP)}")
     return given
 
 

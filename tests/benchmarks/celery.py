@@ -20,6 +20,7 @@ from statistics import median
 
 from django.db import connection
 
+from tests.benchmarks.distance import delayed_port
 from tests.benchmarks.report import Report
 
 LOADS = {
@@ -39,12 +40,12 @@ WHERE datname = %s AND backend_type = 'client backend' AND application_name <> '
 """
 
 
-def run(quick: bool, only: Sequence[str]) -> Report:
+def run(quick: bool, only: Sequence[str], round_trip: float) -> Report:
     if unknown := set(only) - set(LOADS):
         raise SystemExit(f"There is no load {min(unknown)!r}. Choose from {', '.join(LOADS)}.")
     report = Report("celery")
     for load in only or LOADS:
-        sides = _compare(load, rounds=1 if quick else 3, seconds=0.3 if quick else 3)
+        sides = _compare(load, rounds=1 if quick else 3, seconds=0.3 if quick else 3, round_trip=round_trip)
         measures = ("rate", LOADS[load], median), ("memory", "MB of PSS", max), ("connections", "", max)
         for measure, unit, summarize in measures:
             ours, celery = (summarize(each[measure] for each in side.rounds) for side in sides)
@@ -53,10 +54,12 @@ def run(quick: bool, only: Sequence[str]) -> Report:
     return report
 
 
-def _compare(load: str, rounds: int, seconds: float) -> list[Side]:
+def _compare(load: str, rounds: int, seconds: float, round_trip: float) -> list[Side]:
     with ExitStack() as stack:
-        redis = stack.enter_context(_running_redis())
-        sides = [Side(stack, load, redis=""), Side(stack, load, redis)]
+        port = stack.enter_context(_running_redis())
+        if round_trip:  # Redis is as far away as PostgreSQL.
+            port = stack.enter_context(delayed_port("127.0.0.1", port, round_trip))
+        sides = [Side(stack, load, redis=""), Side(stack, load, redis=f"redis://127.0.0.1:{port}")]
         for side in sides:
             side.run_round(seconds)  # the warm-up
         for number in range(rounds):
@@ -113,8 +116,8 @@ class Side:
 
 
 @contextmanager
-def _running_redis() -> Iterator[str]:
-    """Start a Redis that never writes to the disk, and yield its URL."""
+def _running_redis() -> Iterator[int]:
+    """Start a Redis that never writes to the disk, and yield its port."""
     if shutil.which("redis-server") is None:
         raise SystemExit("This benchmark needs redis-server, and the extra `peers`.")
     with socket.create_server(("127.0.0.1", 0)) as probe:
@@ -124,6 +127,6 @@ def _running_redis() -> Iterator[str]:
         try:
             if not any("Ready to accept" in line for line in server.stdout or ()):
                 raise SystemExit("redis-server did not start.")
-            yield f"redis://127.0.0.1:{port}"
+            yield port
         finally:
             server.terminate()

@@ -21,6 +21,7 @@ from django.core.management import call_command
 
 from tests.benchmarks import celery_project as project
 from tests.benchmarks.celery_project import LINE_LENGTH, LOAD, LOG
+from tests.benchmarks.crew import log_file
 
 CONCURRENCY = 4
 PATIENCE = 90  # seconds
@@ -35,10 +36,13 @@ def running_worker():
         command = ["celery", f"--app={project.__name__}", "worker", f"--concurrency={CONCURRENCY}"]
         command += ["--without-mingle", "--without-gossip", "--without-heartbeat"]
     else:
-        command = ["django", "run_queues", f"--slots={CONCURRENCY}", "--preload", "-v0"]
+        command = ["django", "run_queues", f"--slots={CONCURRENCY}", "--preload"]
     environment = os.environ | {"C_FORCE_ROOT": "1", "PGAPPNAME": "worker"}
-    streams = {"stdout": subprocess.DEVNULL, "stdin": subprocess.DEVNULL}
-    with psutil.Popen([sys.executable, "-m", *command], env=environment, **streams) as worker:
+    command = [sys.executable, "-m", *command]
+    with (
+        log_file() as log,
+        psutil.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log) as worker,
+    ):
         try:
             yield worker
         finally:

@@ -6,15 +6,29 @@ import os
 import signal
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from typing import IO
 
 from tests.support.waiting import until
 
 ROOT = Path(__file__).resolve().parents[2]
+
+
+@contextmanager
+def log_file() -> Iterator[IO[str]]:
+    """Yield a temporary file for the log of a process. If the block fails, print the end of that log."""
+    with tempfile.TemporaryFile("w+") as log:
+        try:
+            yield log
+        except Exception:
+            log.seek(0)
+            print(log.read()[-5000:], file=sys.stderr)
+            raise
 
 
 def start_worker(*arguments: str, settings: str, **environment: str) -> subprocess.Popen[bytes]:

@@ -18,9 +18,9 @@ import pytest
 from django.db import connection, transaction
 
 from django_durable.models import Queue, WorkflowStatus
-from tests.benchmarks.cost.proxy import CountingProxy
 from tests.benchmarks.cost.workflows import empty_task, job, parent, query_task, steps
 from tests.benchmarks.crew import ROOT, rest, start_worker, workers
+from tests.benchmarks.proxy import CountingProxy
 from tests.benchmarks.report import Report
 from tests.releases import old_code
 from tests.support.waiting import until

@@ -56,6 +56,7 @@ def run(quick: bool, only: Sequence[str], rounds: int, scale: float, one_core: b
                 side=name,
                 version=versions[name],
                 worker=SIDES[name].worker,
+                threads=SIDES[name].threads,
                 ratio=round(median(result[name][measure] / result["loop"][measure] for result in results), 2),
             )
     return report

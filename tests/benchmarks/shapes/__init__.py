@@ -21,7 +21,7 @@ from statistics import median
 from typing import Any, NamedTuple
 
 from tests.benchmarks import server
-from tests.benchmarks.crew import ROOT
+from tests.benchmarks.crew import ROOT, log_file
 from tests.benchmarks.shapes.measures import execute
 
 # The size of each load for each product that has it. A measurement should last a few seconds.
@@ -82,7 +82,8 @@ class Side(NamedTuple):
             "PYTHONPATH": os.pathsep.join(map(str, [self.path, ROOT, ROOT / "example_project"])),
         }
         command = [sys.executable, "-P", "-m", f"{__name__}.side", self.product, *map(str, arguments)]
-        return subprocess.check_output(command, env=environment, text=True, timeout=TIMEOUT)
+        with log_file() as log:
+            return subprocess.check_output(command, env=environment, stderr=log, text=True, timeout=TIMEOUT)
 
     def install(self) -> None:
         execute(f"CREATE DATABASE {self.template}")
@@ -95,15 +96,7 @@ class Side(NamedTuple):
         return json.loads(self.call("side", load, size).splitlines()[-1])
 
 
-def run(
-    loads: Sequence[str],
-    *,
-    against: Sequence[str],
-    scale: float,
-    rounds: int,
-    postgres: str,
-    path: str | None,
-) -> None:
+def run(loads: Sequence[str], *, against: Sequence[str], scale: float, rounds: int, path: str | None) -> None:
     """Print a Markdown table, adding to it and to the JSON file at `path` after each load."""
     if unknown := [load for load in loads if load not in LOADS]:
         sys.exit(f"Unknown load {unknown[0]!r}. Choose from: {', '.join(LOADS)}.")
@@ -113,7 +106,6 @@ def run(
         sides += [get_baseline(name, Path(folder, f"empty_{n}")) for n, name in enumerate(against)]
         sides = [side for side in sides if any(side.product in LOADS[load] for load in loads)]
         report: dict[str, Any] = {"benchmark": "shapes", "machine": server.machine(), "rows": []}
-        os.environ["DATABASE_URL"] = server.start(postgres)
         report["postgres"] = execute("SHOW server_version")
         for side in sides:
             side.install()

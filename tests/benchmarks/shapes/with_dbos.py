@@ -76,9 +76,7 @@ def ask(other: str, times: int) -> None:
 
 
 def launch() -> None:
-    DBOS(
-        config={"name": "shapes", "system_database_url": URL, "log_level": "ERROR", "run_admin_server": False}
-    )
+    DBOS(config={"name": "shapes", "system_database_url": URL, "run_admin_server": False})
     DBOS.launch()
 
 

@@ -156,7 +156,7 @@ def install() -> None:
 
 
 def work(*arguments: str) -> None:
-    call_command("run_queues", "-v0", *arguments)
+    call_command("run_queues", *arguments)
 
 
 def drain(count: int, status: str = "SUCCESS") -> Result:
