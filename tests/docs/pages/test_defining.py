@@ -42,6 +42,13 @@ def test_a_rollback_discards_the_task(page, rf):
     assert_not_enqueued(page.send_welcome)
 
 
+def test_the_wrong_guard_makes_an_interrupted_task_succeed_without_its_work(page):
+    report = page.Report.objects.get()
+    report.build.side_effect = crash = DieOnce()
+    run = crash.then_run(retrieve(page.build_report.enqueue(7).id))
+    assert (run.status, report.build.call_count) == ("SUCCESS", 1)
+
+
 def test_an_interrupted_payout_is_made_only_by_a_retry_and_never_after_it_is_done(page):
     payout = page.Payout.objects.get()
     crash = DieOnce()

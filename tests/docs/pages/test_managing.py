@@ -119,6 +119,7 @@ def test_the_examples_filter_and_count_runs(page, finished):
     page.run_snippet("control.counts")
     assert [run.attributes for run in page.pending] == [{"country": "de"}]
     assert page.by_status == {"ENQUEUED": 2, "SUCCESS": 1}
+    assert page.succeeded == 1
     assert list(page.by_hour.values()) == [1]
     assert control.counts(status="ENQUEUED", by="queue") == {"default": 2}
 
