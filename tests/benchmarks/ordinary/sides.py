@@ -2,15 +2,18 @@
 
 All keep their connections open, keep the records of finished jobs, and have their default logging. Whether
 threads make this job faster depends on the machine, so a queue that has them is measured with one, four and
-ten.
+ten. Procrastinate may get fewer, because it uses asyncio's default executor.
 
-In a side that ends in `-computing`, one of ten threads computes for as long as the jobs last. django-tasks-db
+In a side that ends in `-computing`, one of the threads computes for as long as the jobs last. django-tasks-db
 has no such side, because its only thread would run no jobs until the computation ends.
 """
 
 from __future__ import annotations
 
+import os
 from typing import NamedTuple
+
+EXECUTOR_THREADS = (os.cpu_count() or 1) + 4  # as in ThreadPoolExecutor
 
 
 class Side(NamedTuple):
@@ -22,9 +25,11 @@ class Side(NamedTuple):
     computes: bool = False
 
 
-def _vary_threads(name: str, side: Side, option: str) -> dict[str, Side]:
+def _vary_threads(name: str, side: Side, option: str, at_most: int = 10) -> dict[str, Side]:
     return {
-        f"{name}-{count}": side._replace(worker=f"{side.worker} {option} {count}", threads=count)
+        f"{name}-{count}": side._replace(
+            worker=f"{side.worker} {option} {count}", threads=min(count, at_most)
+        )
         for count in (1, 4, 10)
     }
 
@@ -52,7 +57,7 @@ SIDES = {
     "atomic-step": DURABLE,
     "django-tasks-db": TASKS_DB,
     **_vary_threads("django-ox", OX, "--concurrency"),
-    **_vary_threads("procrastinate", PROCRASTINATE, "--concurrency"),
+    **_vary_threads("procrastinate", PROCRASTINATE, "--concurrency", at_most=EXECUTOR_THREADS),
 }
 for name in ("task", "django-ox", "procrastinate"):
     SIDES[f"{name}-computing"] = SIDES[f"{name}-10"]._replace(computes=True)
