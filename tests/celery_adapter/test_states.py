@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from celery.exceptions import SoftTimeLimitExceeded
 from django.db import connection, transaction
+from kombu.exceptions import EncodeError
 
 from django_durable import retrieve
 from django_durable.testing import drain
@@ -64,5 +65,6 @@ def test_an_update_that_a_soft_time_limit_interrupts_does_not_overwrite_the_fail
     start()
     result = translate.apply_async([str(tmp_path)], soft_time_limit=1)
     until(lambda: retrieve(result.id).status == "ERROR")
-    with pytest.raises(SoftTimeLimitExceeded):
+    # Kombu wraps the exception if it arrives while the update is being serialized.
+    with pytest.raises((SoftTimeLimitExceeded, EncodeError), match="soft timeout"):
         result.get(LONGEST)
