@@ -46,11 +46,12 @@ import asyncio
 from contextlib import contextmanager
 from contextvars import ContextVar
 
+import psycopg
 from asgiref.sync import async_to_sync, sync_to_async
 from django.db import connection
 from django_tenants.utils import schema_context
 
-from django_durable import step, workflow
+from django_durable import recv, sleep, step, workflow
 from django_durable.tasks import task
 from shop.models import Note
 
@@ -201,6 +202,22 @@ def reads(keeps_tenant):
 def backend():
     plain()
     return connection.connection.info.backend_pid
+
+FIRST_CALLS = {
+    "recv": lambda: recv("approval", timeout=0.1),
+    "sleep": lambda: sleep(0.1),
+    "step": atomic,
+}
+interrupted = []
+
+@workflow
+def loses_idle_connection(call):
+    if connection.connection is not None and not interrupted:
+        interrupted.append(connection.connection.info.backend_pid)
+        with psycopg.connect(**connection.get_connection_params()) as other:
+            other.execute("SELECT pg_terminate_backend(%s, 60000)", interrupted)
+    FIRST_CALLS[call]()
+    return plain()
 
 @workflow
 async def count_entries():
@@ -374,6 +391,18 @@ report([[run.result(timeout=0) for run in runs], counted.result(timeout=0)])
 
     assert len(set(backends)) < len(backends) / 2  # A slot that is idle for a second closes its connection.
     assert entries == 1
+
+
+@pytest.mark.parametrize("call", ["recv", "sleep", "step"])
+def test_a_run_survives_the_loss_of_its_connection_at_the_first_query(shop, call):
+    """django-tenants ignores the error of its SET, and returns a cursor of the lost connection."""
+    source = f"""
+backend.enqueue()  # This leaves a connection open.
+run = loses_idle_connection.enqueue({call!r})
+worker("--slots=1")
+report(run.result(timeout=0))
+"""
+    assert run(shop, source) == "public"
 
 
 def test_a_run_keeps_its_schema_after_a_switch_from_a_custom_to_the_built_in_tenant_hook(shop):
