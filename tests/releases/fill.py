@@ -1,7 +1,7 @@
 """Make a dump of runs in every status, of schedules and of tasks, in the tables of a release.
 
 In a worktree of the release, with this folder copied into its tests, and with the oldest PostgreSQL at hand:
-DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.10.0.sql
+DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.11.0.sql
 """
 
 from __future__ import annotations
@@ -487,6 +487,47 @@ def fill_errors() -> None:
         drain(QUEUE)
 
 
+def fill_waiting_tasks() -> None:
+    """A task that sleeps after a step, and two that wait for a paused task, which one has given an id."""
+    from django.test import override_settings
+
+    from django_durable import control, retrieve
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases import stored_waiting_tasks as t
+    from tests.releases.stored_schedules import TASKS
+
+    Queue.objects.set(t.QUEUE)
+    with override_settings(TASKS=TASKS, DURABLE=t.DURABLE), freeze():
+        control.pause_workflows(t.render.run_name)
+        results = [
+            t.welcome.using(id="task asleep").enqueue("Eve"),
+            t.publish.using(id="task with part").enqueue("home"),
+            t.publish.using(id="task with named part").enqueue("help", "named part"),
+        ]
+        drain(t.QUEUE)
+    assert [retrieve(result.id).status for result in results] == ["WAITING"] * 3
+
+
+def fill_reads() -> None:
+    """Waiting runs whose functions read a field of their argument, assign one, and query."""
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases import stored_reads as r
+    from tests.testapp.models import Owner
+
+    Queue.objects.set(r.QUEUE)
+    r.create_rows()
+    runs = [
+        r.top_up.using(queue=r.QUEUE, id="reads a field").enqueue(Owner.objects.get(pk=1)),
+        r.rename.using(queue=r.QUEUE, id="assigns a field").enqueue(Owner.objects.get(pk=2), "Bob"),
+        r.survey.using(queue=r.QUEUE, id="queries").enqueue(),
+    ]
+    with freeze():
+        drain(r.QUEUE)
+    assert [run.status for run in runs] == ["WAITING"] * 3
+
+
 def interrupt(run: Any) -> None:
     """Start a worker, which this run's task kills."""
     command = [sys.executable, "-m", "tests.releases.fill", "--worker"]
@@ -589,6 +630,8 @@ def main(argument: str) -> None:
     fill_kept_calls()
     fill_errors()
     fill_task_options()
+    fill_waiting_tasks()
+    fill_reads()
     subprocess.run([sys.executable, "-m", "tests.releases.tenant_project", "begin"], check=True)
     subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "begin"], check=True)
     Path(argument).write_text(dump())

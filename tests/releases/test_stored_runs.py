@@ -41,10 +41,12 @@ from tests.releases import (
     stored_kept_calls,
     stored_pauses,
     stored_pydantic,
+    stored_reads,
     stored_repeats,
     stored_retries,
     stored_rows,
     stored_tasks,
+    stored_waiting_tasks,
     stored_workers,
 )
 from tests.releases import stored_features as features
@@ -53,7 +55,7 @@ from tests.releases.dumps import DUMPS, choose_dumps, new_database, restored
 from tests.releases.fill import CENTURY, DAY, values
 from tests.releases.stored_schedules import TASKS, asked, confirm, declare
 from tests.releases.stored_workflows import HOUR, Declined, called, keeps
-from tests.testapp.models import Customer, Ledger, Order, Place, Restaurant, RushOrder
+from tests.testapp.models import Customer, Ledger, Order, Owner, Place, Restaurant, RushOrder
 
 pytestmark = pytest.mark.usefixtures("_no_warnings_about_replays")
 
@@ -81,6 +83,7 @@ since_0_7 = pytest.mark.parametrize("migrated", choose_dumps("0.7.0"), indirect=
 since_0_8 = pytest.mark.parametrize("migrated", choose_dumps("0.8.0"), indirect=True)
 since_0_9 = pytest.mark.parametrize("migrated", choose_dumps("0.9.0"), indirect=True)
 since_0_10 = pytest.mark.parametrize("migrated", choose_dumps("0.10.0"), indirect=True)
+since_0_11 = pytest.mark.parametrize("migrated", choose_dumps("0.11.0"), indirect=True)
 
 
 @pytest.fixture(scope="module", params=choose_dumps("0.1.0"))
@@ -92,6 +95,7 @@ def migrated(request, django_db_blocker) -> Iterator[str]:
             workflows.remove(report.declaration)
         features.create_rows()
         stored_rows.create_rows()
+        stored_reads.create_rows()
         connection.close()
         yield name
 
@@ -232,10 +236,13 @@ def test_stored_runs_break_no_invariant_before_or_after_they_continue():
 
 
 def test_the_history_of_each_unfinished_run_matches_its_code(settings):
-    settings.DURABLE = stored_encrypted.DURABLE | stored_repeats.DURABLE
+    queues = stored_repeats.DURABLE["QUEUES"] | stored_waiting_tasks.DURABLE["QUEUES"]
+    settings.DURABLE = stored_encrypted.DURABLE | {"QUEUES": queues}
     rows = control.list_workflows(status=["WAITING", "DELAYED"], limit=None)
     other_projects = ("celery", "celery-payments", "tenants")
-    runs = [row.id for row in rows if row.queue not in other_projects]
+    # A task's enqueues of tasks aren't recorded, so a dry run can't get past one.
+    unrecorded = stored_waiting_tasks.publish.run_name
+    runs = [row.id for row in rows if row.queue not in other_projects and row.name != unrecorded]
     assert {run: divergence for run in runs if (divergence := control.replay(run).divergence)} == {}
 
 
@@ -810,8 +817,59 @@ def test_a_stored_error_keeps_its_masked_request(effects, execute):
     assert effects == []
 
 
-@since_0_10
-def test_a_stored_error_keeps_the_start_of_its_cut_list():
+@pytest.mark.parametrize(
+    ("migrated", "stored"),
+    [(DUMPS[9], 5_000), (DUMPS[10], 6_000)],
+    indirect=["migrated"],
+    scope="module",
+    ids=["stored-0.10.0", "stored-0.11.0"],
+)
+def test_a_stored_error_keeps_what_was_stored_of_its_long_list(stored):
     with pytest.raises(stored_errors.RowsRejected) as raised:
         retrieve("cut list").result(timeout=0)
-    assert raised.value.args == ("bad rows", list(range(5_000)))
+    assert raised.value.args == ("bad rows", list(range(stored)))
+
+
+@since_0_11
+def test_a_stored_task_that_has_slept_does_not_repeat_its_step(effects, execute, settings):
+    settings.DURABLE = stored_waiting_tasks.DURABLE
+    run = retrieve("task asleep")
+    assert run.status == "WAITING"
+    shift(2 * HOUR)
+    execute(stored_waiting_tasks.QUEUE)
+    assert (run.result_now, about(effects, "Eve")) == (["welcome Eve", "remind Eve"], ["remind Eve"])
+
+
+@since_0_11
+def test_stored_tasks_that_wait_for_their_parts_finish(effects, execute, settings):
+    settings.DURABLE = stored_waiting_tasks.DURABLE
+    assert statuses("task with part", "task with named part") == ["WAITING", "WAITING"]
+    assert control.unpause_workflows(stored_waiting_tasks.render.run_name)
+    execute(stored_waiting_tasks.QUEUE)
+    assert retrieve("task with part").result_now == ["render home", "publish home"]
+    assert retrieve("task with named part").result_now == ["render help", "publish help"]
+    assert about(effects, "help") == ["render help", "publish help"]
+    assert effects.count("publish home") == 1
+
+
+@since_0_11
+def test_a_stored_run_that_reads_its_argument_sees_what_its_step_has_saved(effects, execute):
+    send("reads a field", None)
+    execute(stored_reads.QUEUE)
+    assert (retrieve("reads a field").result_now, effects) == ("Ada has 5", ["Ada has 5"])
+    assert Owner.objects.get(pk=1).balance == 5
+
+
+@since_0_11
+def test_a_stored_run_does_not_lose_a_field_that_it_has_assigned(execute):
+    send("assigns a field", None)
+    execute(stored_reads.QUEUE)
+    assert (retrieve("assigns a field").status, Owner.objects.get(pk=2).name) == ("SUCCESS", "Bob")
+
+
+@since_0_11
+def test_a_stored_run_that_loops_over_a_query_handles_each_row_once(effects, execute):
+    for _ in range(2):
+        send("queries", None)
+    execute(stored_reads.QUEUE)
+    assert (retrieve("queries").result_now, effects) == (["survey Ada", "survey Cy"], ["survey Cy"])
