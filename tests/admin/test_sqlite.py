@@ -6,7 +6,7 @@ from contextlib import closing
 
 import pytest
 
-from tests.stack.processes import Project
+from tests.system.production_stack.processes import Project
 
 pytestmark = pytest.mark.slow
 

@@ -18,9 +18,9 @@ from django_durable.claims.identity import WorkerIdentity
 from django_durable.database import sql
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
-from tests.races.stage import statement_names
 from tests.support.mutants import in_sql
 from tests.support.sent_statements import texts
+from tests.system.races.stage import statement_names
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -9,8 +9,8 @@ from django_durable.claims.claimer import Claimer
 from django_durable.database import locks
 from django_durable.models import Limit, Queue
 from tests.factories import ExecutorFactory
-from tests.races.stage import held
 from tests.support.race import Side
+from tests.system.races.stage import held
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -14,8 +14,8 @@ from django_durable import Status
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue
 from tests.factories import WorkflowFactory
-from tests.races.lines import LOCK_ROWS
-from tests.races.stage import held
+from tests.system.races.lines import LOCK_ROWS
+from tests.system.races.stage import held
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

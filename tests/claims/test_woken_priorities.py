@@ -17,10 +17,10 @@ from django_durable.models import Limit, Queue
 from django_durable.testing import drain, shift
 from tests.benchmarks.pinned import end, hold_snapshot
 from tests.factories import ExecutorFactory, WorkflowFactory
-from tests.races.stage import held
 from tests.stages import thorough_cases
 from tests.support.reads import count_buffers
 from tests.support.sizes import size
+from tests.system.races.stage import held
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

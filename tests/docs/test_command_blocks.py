@@ -33,7 +33,6 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.options import build_options
 from django_durable.worker.supervisor import GRACE
 from example_project.database import database
-from tests import simulation
 from tests.benchmarks.__main__ import arguments as benchmark_arguments
 from tests.benchmarks.data_sets import DATA_SETS
 from tests.benchmarks.fleet import LOADS as FLEET_LOADS
@@ -43,7 +42,8 @@ from tests.docs.blocks import NOT_RUN, blocks, commands, commands_to_run
 from tests.docs.project_files import PROGRAMS, PYTHONPATH, write_file
 from tests.factories import WorkflowFactory
 from tests.meta.tree import ROOT
-from tests.simulation.__main__ import parse_arguments as simulation_arguments
+from tests.system import simulation
+from tests.system.simulation.__main__ import parse_arguments as simulation_arguments
 from tests.testapp.workflows import echo
 
 
@@ -298,7 +298,7 @@ def test_the_documented_simulation_commands_are_valid(monkeypatch):
     assert lines
     for line in lines:
         words = words_of(line)
-        assert words[:3] == ["python", "-m", "tests.simulation"]
+        assert words[:3] == ["python", "-m", "tests.system.simulation"]
         monkeypatch.setattr(sys, "argv", words[2:])
         assert simulation_arguments().seeds
 

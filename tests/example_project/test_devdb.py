@@ -1,4 +1,4 @@
-"""The script `devdb.py`, and the example's DATABASE_URL. The server itself is tested in tests/embedded."""
+"""The script `devdb.py`, and the example's DATABASE_URL. `tests/contrib/embedded` tests the server."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from example_project import devdb
 from example_project.database import database
-from tests.stack.processes import until
+from tests.system.production_stack.processes import until
 
 SHOW_FSYNC = "import os, psycopg; print(*psycopg.connect({}).execute('SHOW fsync').fetchone())"
 

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.meta.tree import PACKAGE, ROOT
-from tests.stages import SLOW, TESTS
+from tests.stages import SLOW, TESTS, THOROUGH
 
 SOURCE = ROOT / PACKAGE
 CONFIGURATION = {"__init__", "conftest", "mypy_settings", "settings", "stages", "urls"}
-TESTED_ELSEWHERE = {"contrib"}  # in tests/celery_adapter and tests/embedded
+OTHER_FOLDERS = {  # "Tests" in docs/contributing.md describes them.
+    *("docs", "example_project", "meta"),  # the rest of the repository
+    *("benchmarks", "releases", "system", "types"),  # the package as a whole
+    *("factories", "support", "testapp"),  # helpers
+}
 
 
 def list_modules(folder):
@@ -23,17 +29,20 @@ def test_the_root_test_folder_has_only_configuration_and_tests_of_top_level_modu
     assert list_modules(TESTS) - allowed == set()
 
 
-def test_each_subpackage_has_a_test_folder():
-    assert list_packages(SOURCE) - list_packages(TESTS) == TESTED_ELSEWHERE
+@pytest.mark.parametrize("parent", [".", "contrib", "worker", "workflows"])
+def test_each_subpackage_has_a_test_folder(parent):
+    assert list_packages(SOURCE / parent) - list_packages(TESTS / parent) == set()
 
 
-def test_the_workflow_tests_have_the_same_subfolders_as_the_package():
-    assert list_packages(TESTS / "workflows") == list_packages(SOURCE / "workflows")
+@pytest.mark.parametrize("parent", [".", "contrib", "worker", "workflows"])
+def test_each_test_folder_is_named_after_a_part_of_the_package(parent):
+    parts = list_packages(SOURCE / parent) | list_modules(SOURCE / parent)
+    assert list_packages(TESTS / parent) - parts == (OTHER_FOLDERS if parent == "." else set())
 
 
 def test_the_support_folder_has_no_tests():
     assert list((TESTS / "support").rglob("test_*.py")) == []
 
 
-def test_the_slow_stage_lists_only_existing_tests():
-    assert [entry for entry in SLOW if not (TESTS / entry).exists()] == []
+def test_the_stages_list_only_existing_tests():
+    assert [entry for entry in (*SLOW, *THOROUGH) if not (TESTS / entry).exists()] == []

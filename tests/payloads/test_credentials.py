@@ -23,7 +23,7 @@ from django_durable.exceptions import StepRetriesExhausted
 from django_durable.payloads.error_state import MAX_ARGUMENT, TEXT
 from django_durable.payloads.serializer import decode_error, encode_error
 from django_durable.testing import advance
-from tests.fuzz.graphs import Registered, as_attribute
+from tests.system.fuzzed_data.graphs import Registered, as_attribute
 
 KEY = "dummy4Kq7/Zt1Vw8Xn3+Rb6Yc9Md2Lf5"
 MASK = "********"

@@ -16,7 +16,7 @@ from django_durable.exceptions import repetition
 from django_durable.payloads.serializer import decode_error, encode_error
 from django_durable.tasks import task
 from django_durable.testing import drain
-from tests.fuzz.graphs import NODES, PLACES, SHAPES, Node, Registered, as_attribute, build_graph
+from tests.system.fuzzed_data.graphs import NODES, PLACES, SHAPES, Node, Registered, as_attribute, build_graph
 
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 

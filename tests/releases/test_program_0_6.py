@@ -29,10 +29,10 @@ from django_durable.logs import JSONLines, RunFields
 from django_durable.models import Queue, Schedule
 from django_durable.payloads.serializer import json_serializer
 from django_durable.testing import drain, freeze
-from tests.lifecycle.workers import database_url
 from tests.meta.tree import ROOT
 from tests.releases.celery_project.scenario import play
 from tests.releases.dumps import new_database
+from tests.system.worker_processes.workers import database_url
 
 pytestmark = [pytest.mark.django_db, pytest.mark.filterwarnings("default::DeprecationWarning")]
 logger = logging.getLogger("program")

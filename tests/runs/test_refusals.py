@@ -17,10 +17,10 @@ from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, fail_step, shift
 from tests.admin.runs import back_off, run_in
 from tests.factories import LimitFactory, QueueFactory
-from tests.races.executions import owner, recover
 from tests.support.context import TENANT_HOOK, TenantHook, tenant
 from tests.support.follow_ups import prune, shop  # noqa: F401
 from tests.support.worker_jobs import claim_ready, free_slot
+from tests.system.races.executions import owner, recover
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db

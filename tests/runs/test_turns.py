@@ -20,9 +20,9 @@ from django_durable.worker.maintenance.timers import enqueue_delayed
 from django_durable.worker.maintenance.turns import pass_turns
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from django_durable.workflows.runtime.context import step_number
-from tests.races.executions import end, owner, recover
 from tests.support.turns import claim, claim_only, follow, get_arguments, ordered, replace
 from tests.support.worker_jobs import free_slot
+from tests.system.races.executions import end, owner, recover
 from tests.testapp.workflows import echo, two_steps
 
 pytestmark = pytest.mark.django_db

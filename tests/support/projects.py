@@ -1,4 +1,4 @@
-"""Source code to add to the temporary projects of tests/stack."""
+"""Source code to add to the temporary projects of tests/system/production_stack."""
 
 from __future__ import annotations
 

@@ -10,8 +10,8 @@ from django.db import connection
 from django_durable.claims import cursors
 from django_durable.models import WorkflowStatus
 from tests.benchmarks.pinned import hold_snapshot
-from tests.races.stage import statement_names
 from tests.support.waiting import until
+from tests.system.races.stage import statement_names
 from tests.testapp.workflows import echo
 
 ROWS_READ = """

@@ -37,21 +37,21 @@ SHARED_SETUP = {  # files with an expensive module fixture, which each process w
     "tests/releases/test_mixed_releases.py",
     "tests/releases/test_program_0_2_databases.py",
     "tests/releases/test_public_names.py",
-    "tests/stack/test_deleted_tenants.py",
-    "tests/stack/test_model_libraries.py",
-    "tests/stack/test_tenant_requests.py",
-    "tests/stack/test_tenants.py",
+    "tests/system/production_stack/test_deleted_tenants.py",
+    "tests/system/production_stack/test_model_libraries.py",
+    "tests/system/production_stack/test_tenant_requests.py",
+    "tests/system/production_stack/test_tenants.py",
     "tests/testing/test_databases.py",
     "tests/worker/test_daily_loop.py",
     "tests/worker/test_fork_server.py",
 }
 # These mostly wait. One process takes them all, while the others keep the cores busy.
 WAITING = (
-    "tests/lifecycle/test_few_connections.py",
-    "tests/lifecycle/test_lost_leases_and_connections.py",
-    "tests/lifecycle/test_quarantine.py",
-    "tests/lifecycle/test_shutdown.py",
-    "tests/lifecycle/test_unreachable.py",
+    "tests/system/worker_processes/test_few_connections.py",
+    "tests/system/worker_processes/test_lost_leases_and_connections.py",
+    "tests/system/worker_processes/test_quarantine.py",
+    "tests/system/worker_processes/test_shutdown.py",
+    "tests/system/worker_processes/test_unreachable.py",
     "tests/worker/test_gate.py",
     "tests/worker/test_wake_ups.py",
 )
@@ -66,11 +66,11 @@ class Shares(LoadScopeScheduling):  # type: ignore[misc]  # xdist ships no types
             return asked[1]
         if nodeid.startswith(WAITING):
             return "waiting"
-        if nodeid.startswith("tests/differential/"):
+        if nodeid.startswith("tests/system/beside_celery/"):
             return "differential"  # These mostly wait too, and share their servers.
-        if nodeid.startswith("tests/combinations/"):
+        if nodeid.startswith("tests/system/features_under_events/"):
             return nodeid.rpartition(": ")[0]  # the event
-        if nodeid.startswith("tests/celery_adapter/"):
+        if nodeid.startswith("tests/contrib/celery/"):
             return "celery_adapter"  # The adapter is migrated whenever a process enters this folder.
         if dump := DUMP.search(nodeid):
             return dump[1]

@@ -101,7 +101,7 @@ def _ask(name: str, request: dict[str, object]) -> Any:
 
 @cache
 def _start_parent(name: str) -> Any:
-    settings = "tests.lifecycle.settings" if name == "project" else ""
+    settings = "tests.system.worker_processes.settings" if name == "project" else ""
     parent = subprocess.Popen(
         [sys.executable, "-m", __name__, name],
         stdin=subprocess.PIPE,
@@ -173,7 +173,7 @@ def _run_command(arguments: list[str]) -> None:
     from django.db import connections
     from django.test.utils import override_settings
 
-    del sys.modules["tests.settings"], sys.modules["tests.lifecycle.settings"]
+    del sys.modules["tests.settings"], sys.modules["tests.system.worker_processes.settings"]
     settings = runpy.run_module(os.environ["DJANGO_SETTINGS_MODULE"])
     connections.settings["default"].update(settings["DATABASES"]["default"])
     override_settings(DURABLE=settings["DURABLE"]).enable()

@@ -157,7 +157,7 @@ def database_url() -> str:
 def _environment(**more: str) -> dict[str, str]:
     own = {
         "DATABASE_URL": database_url(),
-        "DJANGO_SETTINGS_MODULE": "tests.lifecycle.settings",
+        "DJANGO_SETTINGS_MODULE": "tests.system.worker_processes.settings",
         "DURABLE_LEASE": str(LEASE),
         "PYTHONUNBUFFERED": "1",
     }

@@ -8,8 +8,8 @@ from django_durable import workflow
 from django_durable.exceptions import Deduplicated
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
-from tests.races.executions import end
 from tests.support.turns import claim, claim_only
+from tests.system.races.executions import end
 
 contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db

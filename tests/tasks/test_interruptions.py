@@ -1,4 +1,7 @@
-"""A task that starts again can tell, and so can an operator. `tests/lifecycle` has kills and shutdowns."""
+"""A task that starts again can tell, and so can an operator.
+
+`tests/system/worker_processes` has kills and shutdowns.
+"""
 
 from __future__ import annotations
 

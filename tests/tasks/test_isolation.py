@@ -1,4 +1,7 @@
-"""The options of isolated tasks, and how tests run them. tests/lifecycle has the tests with a worker."""
+"""The options of isolated tasks, and how tests run them.
+
+`tests/system/worker_processes` has the tests with a worker.
+"""
 
 from __future__ import annotations
 

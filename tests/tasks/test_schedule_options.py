@@ -1,4 +1,7 @@
-"""What `using()` has changed in a task's schedule outlasts deploys. tests/promises/ covers the decorator."""
+"""What `using()` has changed in a task's schedule outlasts deploys.
+
+`tests/system/options_under_operations` covers the decorator.
+"""
 
 # ruff: noqa: F811 - the fixture is imported
 

@@ -1,4 +1,4 @@
-"""Django tasks execute as runs. Django's own backend tests are run by tests/conformance."""
+"""Django tasks execute as runs. Django's own backend tests are run by tests/system/upstream_suites."""
 
 from __future__ import annotations
 

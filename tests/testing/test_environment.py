@@ -7,8 +7,8 @@ from contextlib import closing
 import pytest
 
 from django_durable import Status, enqueue_by_name
-from tests.stack.processes import Project
 from tests.support.workers import database_url
+from tests.system.production_stack.processes import Project
 
 SETTINGS = """
 EMAIL_BACKEND = "django.core.mail.backends.filebased.EmailBackend"

@@ -12,9 +12,9 @@ from django_durable.database.notifications import READY, RUNS
 from django_durable.models import WorkflowStatus
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.team import Team
-from tests.races.stage import statement_names
 from tests.support.still_clock import StillClock
 from tests.support.still_poller import POLLING, Watch, ready
+from tests.system.races.stage import statement_names
 
 MODULES = (*POLLING, "worker.services.listener", "worker.services.team")
 

@@ -17,10 +17,10 @@ from django_durable.runs.writes import Ending
 from django_durable.worker.services.loop import WorkerLoop
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, WorkflowFactory
-from tests.races.stage import held
 from tests.support.faults import CLAIMS, fault
 from tests.support.still_clock import StillClock
 from tests.support.still_poller import POLLING, Watch, ready
+from tests.system.races.stage import held
 
 pytestmark = pytest.mark.django_db(transaction=True)
 BATCH = [("select_time", {})]

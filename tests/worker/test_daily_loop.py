@@ -10,8 +10,8 @@ import django
 import pytest
 
 from tests.docs.page import find_snippet
-from tests.stack.processes import Project
-from tests.stack.servers import Postgres
+from tests.system.production_stack.processes import Project
+from tests.system.production_stack.servers import Postgres
 
 pytestmark = pytest.mark.slow
 

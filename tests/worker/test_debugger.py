@@ -13,8 +13,8 @@ from contextlib import closing
 
 import pytest
 
-from tests.stack.processes import Project, until
-from tests.stack.servers import Postgres
+from tests.system.production_stack.processes import Project, until
+from tests.system.production_stack.servers import Postgres
 
 pytestmark = pytest.mark.slow
 

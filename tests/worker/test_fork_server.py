@@ -10,10 +10,10 @@ from urllib.request import ProxyHandler, build_opener
 import psutil
 import pytest
 
-from tests.differential.conftest import SETTINGS
-from tests.stack.processes import Project, free_port, until
-from tests.stack.servers import Postgres
 from tests.support.child_processes import is_gone
+from tests.system.beside_celery.conftest import SETTINGS
+from tests.system.production_stack.processes import Project, free_port, until
+from tests.system.production_stack.servers import Postgres
 
 pytestmark = pytest.mark.slow
 
@@ -161,7 +161,7 @@ def test_isolated_code_still_runs_if_loading_the_project_in_a_second_process_fai
 
 def test_an_isolated_process_can_run_a_celery_task_that_only_the_workers_script_imported(project):
     project.write("settings.py", SETTINGS)
-    project.write("app/__init__.py", "from tests.differential.tasks import app")
+    project.write("app/__init__.py", "from tests.system.beside_celery.tasks import app")
     project.write("exports.py", "from app import app\n@app.task\ndef export(): print('exported')")
     project.environment["NOTES"] = str(project.folder)
     assert "exported" in project.python(f"import exports; exports.export.delay(); {CALL_COMMAND.format('')}")

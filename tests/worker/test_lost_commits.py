@@ -1,6 +1,6 @@
 """A failover loses a run's latest commits, while the worker lives on and keeps its connections.
 
-The tests undo commits by hand. tests/stack/test_failover.py promotes a real replica.
+The tests undo commits by hand. tests/system/production_stack/test_failover.py promotes a real replica.
 """
 
 from __future__ import annotations

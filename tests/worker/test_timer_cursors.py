@@ -17,11 +17,11 @@ from django_durable.worker.maintenance.recovery import Recovery
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.benchmarks.pinned import end
 from tests.factories import ExecutorFactory, WorkflowFactory
-from tests.races.stage import held
 from tests.support.mutants import in_sql
 from tests.support.plans import DELETE_PASSING, LOAD_PASSING
 from tests.support.reads import old_horizon, record_reads
 from tests.support.still_clock import StillClock
+from tests.system.races.stage import held
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

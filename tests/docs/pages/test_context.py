@@ -1,4 +1,4 @@
-"""The hook for django-tenants is tested with that package in `tests/stack/test_tenants.py`."""
+"""The hook for django-tenants is tested with that package, in `tests/system/production_stack`."""
 
 from __future__ import annotations
 

@@ -9,8 +9,8 @@ import sys
 from collections import Counter
 
 from django_durable import control
-from tests.lifecycle.workers import database_url
 from tests.meta.tree import ROOT
+from tests.system.worker_processes.workers import database_url
 
 
 def play(half, folder=ROOT, project="celery_project"):

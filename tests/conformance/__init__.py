@@ -1,1 +1,0 @@
-"""Runs third-party tests for django.tasks backends against this one: `python -m tests.conformance`."""

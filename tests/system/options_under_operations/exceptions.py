@@ -1,0 +1,192 @@
+"""The cells of the table that don't hold. Those that drop an option make up a table in the manual."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import NamedTuple
+
+HOLDS = "holds"
+REPLACED = "replaced"  # Changing the option is the purpose of the operation.
+REFUSED = "refused"  # The operation raises an error that says why.
+DROPPED = "dropped"
+
+MANUAL = Path(__file__).parents[3] / "docs/reference/api/options.md"
+HEADER = "| Operation | Options that it drops | What to do |\n|---|---|---|\n"
+# How the manual names the rows whose names aren't those of an option.
+LABELS = {
+    "unique_template": "`unique`",
+    "follow": "`on_duplicate`",
+    "replace": "`on_duplicate`",
+    "run_at": "`run_at`, `run_after`",
+    "language": "language",
+    "zone": "time zone",
+    "tenant": "tenant and other context",
+}
+
+
+class Cells(NamedTuple):
+    """Each of these rows under each of these operations. The names are separated by spaces."""
+
+    verdict: str
+    operations: str
+    rows: str
+    title: str = ""
+    advice: str = ""
+    kinds: str = "task workflow celery"
+    task_rows: str = ""  # further rows, which only a task has in its decorator
+    label: str = ""  # what the manual shows in place of the rows
+
+    def covers(self, kind, row, operation):
+        rows = f"{self.rows} {self.task_rows}" if kind.name == "task" else self.rows
+        names = ((kind.name, self.kinds), (row.name, rows), (operation.name, self.operations))
+        return all(name in listed.split() for name, listed in names)
+
+
+UNIQUE = "unique unique_template deduplication_id"
+EXPIRY = "expires_in expires_at deadline"
+START_TIME = "delay run_at"
+CONTEXT = "language zone tenant"
+DECORATOR = "queue priority timeout max_attempts limit_key partition_key ordered unique unique_template"
+SCHEDULES = (
+    "declared_schedule stored_schedule schedule_with_new_arguments schedule_with_new_decorator "
+    "run_now backfill"
+)
+
+EXCEPTIONS = [
+    Cells(
+        REFUSED,
+        SCHEDULES,
+        f"id on_conflict {START_TIME} expires_at deadline app_version about_in_using max_memory_in_using",
+    ),
+    Cells(REFUSED, SCHEDULES, "follow replace", kinds="workflow"),
+    Cells(REFUSED, "enqueue_many enqueue_many_from_workflow", "id on_conflict"),
+    Cells(
+        REFUSED,
+        "enqueue_many enqueue_many_from_workflow",
+        "deduplication_id follow replace",
+        kinds="workflow",
+    ),
+    Cells(REFUSED, "start", f"{START_TIME} ordered follow replace"),
+    Cells(REFUSED, "debounce", f"{START_TIME} ordered follow replace deduplication_id"),
+    Cells(REFUSED, "follow", "ordered on_conflict"),
+    Cells(REFUSED, "failure_handler", "limit_key partition_key ordered about"),
+    Cells(REFUSED, "retry", "undo"),
+    Cells(
+        DROPPED,
+        "retry resume rewind export_and_import fork fork_before_start run_again",
+        f"{UNIQUE} {EXPIRY}",
+        'Retrying, resuming, rewinding or forking an ended run, importing, and "Run again…"',
+        "First check that the work is still wanted, and that no duplicate has been enqueued since.",
+    ),
+    Cells(
+        DROPPED,
+        "fork_before_start",
+        START_TIME,
+        'Forking a delayed run, and "Run again…"',
+        "The copy starts at once. Enqueue a new run instead, or use `set_delay()` on the original.",
+    ),
+    Cells(
+        DROPPED,
+        "resume_after_postponed_retry",
+        "delay",
+        "Cancelling and resuming a run that has started before",
+        "It starts at once. To prevent that, resume it and call `set_delay()` in one transaction.",
+        label="the time from `set_delay()` or `Snooze`",
+    ),
+    Cells(
+        DROPPED,
+        "retry",
+        "max_attempts",
+        "Retrying a Celery task that has used up `max_retries`",
+        "It gets one more attempt. Send the task again for a new series.",
+        kinds="celery",
+    ),
+    Cells(
+        DROPPED,
+        "move move_between_attempts",
+        UNIQUE,
+        "Moving a run to another queue",
+        "Duplicates are found within one queue, so send new calls to the new queue too.",
+    ),
+    Cells(
+        DROPPED,
+        "new_decorator",
+        f"{DECORATOR} keep about",
+        "Changing the decorator",
+        "Existing runs keep the earlier values. If that matters, cancel them and enqueue new ones.",
+        task_rows="expires_in",
+    ),
+    Cells(
+        DROPPED,
+        "by_name",
+        DECORATOR,
+        "`enqueue_by_name()`",
+        "It ignores these options of the decorator. Pass them in `options`.",
+        task_rows="follow replace expires_in",
+    ),
+    Cells(
+        DROPPED,
+        "sql",
+        f"{DECORATOR} follow replace expires_in keep about {CONTEXT}",
+        "The SQL function `durable_enqueue`",
+        "It can't see the decorator. Pass what it has parameters for, or enqueue a task that makes the call.",
+    ),
+    Cells(
+        DROPPED,
+        "backfill",
+        f"{UNIQUE} follow replace expires_in",
+        "Backfilling a schedule",
+        "Every occurrence gets a run, so they can overlap. To prevent that, give them a limit.",
+    ),
+    Cells(
+        DROPPED,
+        "run_now backfill",
+        "tenant",
+        "`run_now()` and `backfill()`",
+        "These runs get the caller's tenant. Call the functions from the public schema.",
+        label="the rule that scheduled runs have no tenant or other context",
+    ),
+    Cells(
+        DROPPED,
+        "join",
+        CONTEXT,
+        "A duplicate call that returns the existing run",
+        "The run keeps the first call's options and context. Put the tenant into the arguments or the key.",
+    ),
+    Cells(
+        DROPPED,
+        "follow_for_another_row",
+        "about about_in_using",
+        'A call that merges under `"follow"` or `debounce()`',
+        "The run is linked only to the latest call's rows. Don't link a run that several rows share.",
+    ),
+    Cells(
+        DROPPED,
+        "follow",
+        START_TIME,
+        'A call that merges under `"follow"`',
+        "The waiting run keeps its start time. To postpone it with each call, use `debounce()`.",
+    ),
+    Cells(
+        DROPPED,
+        "continue_with_new_arguments",
+        "ordered",
+        "`continue_as_new()` with arguments for another limit key",
+        "An ordered run keeps its key and its turn. Enqueue a new run instead.",
+    ),
+]
+
+
+def build_table():
+    lines = []
+    for cells in EXCEPTIONS:
+        if cells.verdict == DROPPED:
+            rows = (name.removesuffix("_in_using") for name in f"{cells.rows} {cells.task_rows}".split())
+            options = ", ".join(dict.fromkeys(LABELS.get(name, f"`{name}`") for name in rows))
+            lines.append(f"| {cells.title} | {cells.label or options} | {cells.advice} |\n")
+    return HEADER + "".join(lines)
+
+
+def update_manual(text):
+    return re.sub(rf"{re.escape(HEADER)}(\|.*\n)*", lambda _: build_table(), text)

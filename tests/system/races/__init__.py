@@ -1,0 +1,1 @@
+"""Two connections race each other, with each order of their statements forced."""

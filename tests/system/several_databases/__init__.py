@@ -1,0 +1,1 @@
+"""Queues in two databases, behind a router."""

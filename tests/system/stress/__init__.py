@@ -1,0 +1,1 @@
+"""Long seeded runs under load, while workers and the server are disrupted."""
