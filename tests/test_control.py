@@ -12,6 +12,7 @@ from django_durable import (
     Status,
     control,
     get_event,
+    keyed,
     recv,
     retrieve,
     send,
@@ -30,8 +31,8 @@ from django_durable.exceptions import (
     WorkflowIDInUse,
     WorkflowNotFound,
 )
-from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
-from django_durable.testing import shift
+from django_durable.models import Event, EventHistory, Message, Queue, StepOutput, StreamEntry, WorkflowStatus
+from django_durable.testing import fail_step, shift
 from django_durable.workflows.state import stop
 from tests.factories import WorkflowFactory
 from tests.support.worker_jobs import claim_ready, end_delays, enforce_deadlines
@@ -489,3 +490,78 @@ def test_a_filter_with_unstorable_text_finds_nothing(db, three_steps):
     three_steps.enqueue()
     for filters in ({"ids": ["a\0", "\ud800"]}, {"id_prefix": "\0"}, {"queue": "\ud800"}, {"parent": "\0"}):
         assert control.list_workflows(**filters) == []
+
+
+def test_list_workflows_filters_by_the_start_and_the_end_of_a_run(drain, three_steps):
+    finished = three_steps.enqueue()
+    drain()
+    three_steps.enqueue()
+    hour = timedelta(hours=1)
+    before, after = datetime.now(UTC) - hour, datetime.now(UTC) + hour
+    for name, matches, misses in (
+        ("started_after", before, after),
+        ("started_before", after, before),
+        ("completed_before", after, before),
+    ):
+        assert [row.id for row in control.list_workflows(**{name: matches})] == [finished.id], name
+        assert control.list_workflows(**{name: misses}) == [], name
+
+
+def test_a_filters_object_selects_by_deduplication_id_and_by_the_original_of_a_fork(three_steps):
+    original = three_steps.using(deduplication_id="once").enqueue()
+    three_steps.enqueue().fork()
+    forks = control.Filters(forked_from=original.id)
+    assert control.list_workflows(control.Filters(deduplication_id="once")) == [original.record]
+    assert control.list_workflows(forks) == []
+    copy = original.fork()
+    counts: control.Counts = control.counts(forks)
+    assert (control.list_workflows(forks), counts) == ([copy.record], {Status.QUEUED: 1})
+
+
+def test_a_recorded_step_has_the_attempts_the_outcome_and_the_times_of_its_call(drain):
+    pay = step(name="pay", max_attempts=2, interval=0)(lambda: "paid")
+
+    @workflow(name="pays")
+    def pays():
+        with keyed("first"):
+            pay()
+        step(name="ship")(lambda: 1 / 0)()
+
+    run = pays.enqueue()
+    with fail_step(pay, OSError):
+        drain()
+    steps = {each.name: each for each in control.steps(run)}
+    paid = steps["pay"]
+    assert isinstance(paid, control.RecordedStep)
+    assert (paid.workflow_id, paid.attempts, paid.value(), paid.child) == (run.id, 2, "paid", None)
+    assert (paid.failed, steps["ship"].failed) == (False, True)
+    assert "first" in paid.key
+    assert paid.started_at <= paid.completed_at
+
+
+def test_the_recorded_enqueue_of_a_child_has_the_id_of_that_child(drain, three_steps):
+    run = workflow(name="parent")(lambda: three_steps.enqueue().id).enqueue()
+    drain()
+    assert [each.child for each in control.steps(run)] == [run.result()]
+
+
+def test_a_replay_counts_the_recorded_steps_and_those_that_it_has_replayed(drain):
+    names = ["charge", "ship"]
+    run = workflow(name="changes")(lambda: [step(name=name)(lambda: None)() for name in names]).enqueue()
+    drain()
+    assert control.replay(run).replayed == 2
+    names.pop()
+    replay = control.replay(run)
+    assert isinstance(replay, control.Replay)
+    assert (replay.steps, replay.replayed) == (2, 1)
+
+
+def test_queues_reports_the_limit_the_next_run_and_the_longest_wait_of_a_queue(three_steps):
+    Queue.objects.set("default", concurrency=4)
+    oldest = three_steps.enqueue()
+    WorkflowStatus.objects.update(updated_at=datetime.now(UTC) - timedelta(minutes=1))
+    urgent = three_steps.using(priority=1).enqueue()
+    (queue,) = control.queues()
+    assert isinstance(queue, control.QueueAtWork)
+    assert (queue.concurrency, queue.waiting, queue.first, queue.oldest) == (4, 2, urgent.id, oldest.id)
+    assert timedelta(minutes=1) <= queue.waited < timedelta(minutes=2)

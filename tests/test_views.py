@@ -22,6 +22,7 @@ from django_durable import control, set_event, sleep, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.health import problems
 from django_durable.models import Queue, WorkflowStatus
+from django_durable.run_progress import RunProgress, progress_of
 from django_durable.testing import adrain, drain, shift
 from django_durable.views import HealthView, MetricsView, RunView
 from tests.factories import ExecutorFactory
@@ -242,3 +243,12 @@ def test_the_health_view_returns_503_during_a_database_outage_even_for_a_logged_
         patch.setitem(connection.settings_dict, "NAME", "no_such_database")
         response = admin_client.get("/health")
     assert (response.status_code, response.json()) == (503, {"healthy": False})
+
+
+def test_progress_of_has_a_note_for_progress_in_words_and_is_none_for_an_unknown_run(load):
+    run = load.enqueue("half way")
+    drain()
+    now = progress_of(run)
+    assert isinstance(now, RunProgress)
+    assert (now.note, now.share, now.percent) == ("half way", None, None)
+    assert progress_of("nobody") is None

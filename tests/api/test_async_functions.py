@@ -14,13 +14,16 @@ from django_durable import (
     aretrieve,
     control,
     enqueue_by_name,
+    recv,
     retrieve,
     send,
+    set_event,
     step,
     workflow,
 )
 from django_durable.exceptions import AwaitNeeded, InsideWorkflow, WorkflowNotFound
 from django_durable.models import AppVersion, Queue, StepOutput, WorkflowStatus
+from django_durable.testing import adrain, fail_step, shift
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db
@@ -162,3 +165,101 @@ def test_a_blocking_call_in_an_async_workflow_raises_an_error_that_names_its_asy
     told = run.result()
     assert [expected for expected in calls if f"`await {expected}`" not in told.get(expected, "")] == []
     assert names_of(run) == []
+
+
+@pytest.fixture
+def failed(drain):
+    """A run whose second step has failed, and succeeds from now on."""
+    first, second = step(name="first")(lambda: 1), step(name="second")(lambda: 2)
+    run = workflow(name="two_steps")(lambda: first() + second()).enqueue()
+    with fail_step(second, OSError):
+        drain()
+    return run
+
+
+def test_the_async_control_functions_edit_an_unfinished_run(other):
+    run = other.enqueue()
+    Queue.objects.set("mail")
+
+    async def view():
+        assert await control.aset_priority(run, 7) == await control.aset_attributes(run, {"a": 1}) == [run.id]
+        assert await control.acancel(run, reason="mistaken") == [run.id]
+        assert await control.aresume(run, queue="mail") == await control.aset_delay(run, delay=60) == [run.id]
+
+    async_to_sync(view)()
+    row = run.record
+    assert (row.priority, row.attributes, row.queue, row.status) == (7, {"a": 1}, "mail", Status.DELAYED)
+
+
+def test_the_async_control_functions_retry_fork_rewind_and_delete_a_run(failed):
+    async def view():
+        assert await control.aretry(failed) == [failed.id]
+        await adrain()
+        assert await failed.aresult() == 3
+        assert await control.afork(failed, from_step=2, new_id="copy") == ["copy"]
+        assert await control.arewind(failed, to_step=2) == [failed.id]
+        assert [len(await control.asteps(run)) for run in (failed, "copy")] == [1, 1]
+        await adrain()
+        assert await control.adelete(failed) == [failed.id]
+
+    async_to_sync(view)()
+    assert [row.id for row in control.list_workflows()] == ["copy"]
+
+
+def test_the_async_methods_of_a_handle_retry_fork_rewind_cancel_and_resume_its_run(failed):
+    Queue.objects.set("mail")
+
+    async def view():
+        await failed.aretry()
+        await adrain()
+        assert await failed.aresult() == 3
+        copy = await failed.afork(2, new_id="copy")
+        await failed.arewind(2)
+        assert (copy.id, len(await copy.asteps()), len(await failed.asteps())) == ("copy", 1, 1)
+        await failed.acancel("mistaken")
+        assert await failed.astatus() == Status.CANCELLED
+        await failed.aresume(queue="mail")
+
+    async_to_sync(view)()
+    assert (failed.status, failed.record.queue) == (Status.QUEUED, "mail")
+
+
+def test_afollow_ups_returns_the_failure_handler(drain):
+    handler = workflow(name="handler")(lambda run: None)
+    run = workflow(name="fails", on_failure=handler)(lambda: 1 / 0).enqueue()
+    drain()
+    assert [each.record.name for each in async_to_sync(run.afollow_ups)()] == ["handler"]
+
+
+def test_async_code_reads_the_values_and_events_of_a_run_and_why_it_waits(drain):
+    @workflow(name="asks")
+    def asks():
+        set_event("price", step(name="price")(lambda: 5)())
+        recv("answer")
+
+    run = asks.enqueue()
+    drain()
+    asks.enqueue()
+    control.pause("default")
+
+    async def view():
+        assert await (await run.asteps())[0].avalue() == 5
+        assert await control.aevents(run) == {"price": 5}
+        assert control.Cause.MESSAGE in [each.cause for each in await control.awhy_waiting(run)]
+        assert control.Cause.PAUSED in [each.cause for each in await control.awhy_queue_waits("default")]
+
+    async_to_sync(view)()
+
+
+def test_apause_workflows_keeps_runs_from_starting(drain, other):
+    other.enqueue()
+    assert async_to_sync(control.apause_workflows)("other") == 1
+    assert drain() == 0
+
+
+def test_debounced_async_calls_share_a_run_that_gets_the_last_arguments(drain, other):
+    aenqueue = async_to_sync(other.debounce("key", period=60).aenqueue)
+    first, last = aenqueue(1), aenqueue(2)
+    shift(60)
+    drain()
+    assert (first, first.result()) == (last, 2)

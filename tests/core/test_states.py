@@ -65,3 +65,7 @@ def test_comparing_a_status_with_its_name_in_the_admin_gives_a_warning(compare):
         assert compare(Status.SUCCEEDED, "succeeded") == compare("SUCCESS", "succeeded")
     assert caught[0].filename == __file__
     assert Status.SUCCEEDED in {"SUCCESS"}
+
+
+def test_the_name_quarantined_equals_the_stored_value():
+    assert Status.QUARANTINED == "MAX_RECOVERY_ATTEMPTS_EXCEEDED"

@@ -265,3 +265,11 @@ def test_a_bulk_action_accepts_a_recent_period_without_time_zone_support(admin_c
     settings.USE_TZ = False
     page = admin_client.get("/admin/durable/workflowstatus/ask/cancel/", {"created": "day"})
     assert page.context["allowed"] == 5
+
+
+def test_a_limit_key_and_a_partition_key_select_the_same_runs_in_the_command_and_in_control():
+    pay = workflow(name="shop.pay")(lambda: None)
+    pay.using(id="limited", limit_key="acme").enqueue()
+    pay.using(id="partitioned", partition_key="acme").enqueue()
+    assert in_terminal("--limit-key acme") == in_control(limit_key="acme") == {"limited"}
+    assert in_terminal("--partition-key acme") == in_control(partition_key="acme") == {"partitioned"}

@@ -9,7 +9,7 @@ from asgiref.sync import async_to_sync
 from django.db import IntegrityError, transaction
 
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
-from django_durable.models import Limit, Queue, WorkflowStatus
+from django_durable.models import Limit, LimitInUse, Queue, WorkflowStatus
 from django_durable.models.sync import declared_queues, sync_queues
 from tests.factories import QueueFactory
 from tests.support.worker_jobs import claim_ready, execute_claimed
@@ -298,3 +298,12 @@ class TestCheckConstraints:
             Queue.objects.bulk_create([Queue(name="mail", **limits)])
         with pytest.raises(IntegrityError, match="durable_queue"):
             Queue.objects.update(**limits)
+
+
+def test_in_use_reports_the_starts_and_the_queued_runs_of_a_key(drain):
+    Limit.objects.set("stripe", concurrency=3, rate_limit=2, rate_period=MINUTE)
+    in_line(3, limit_key="stripe")
+    drain()
+    assert Limit.objects.in_use() == [
+        LimitInUse(key="stripe", max_running=3, running=0, max_starts=2, window=MINUTE, starts=2, waiting=1)
+    ]

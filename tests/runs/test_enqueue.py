@@ -225,3 +225,10 @@ def test_aenqueue_and_aenqueue_many_enqueue_runs():
     handles = async_to_sync(enqueue)()
     assert [handle.record.status for handle in handles] == [Status.ENQUEUED] * 4
     assert handles[0].record.priority == 2
+
+
+def test_enqueue_by_name_accepts_an_alias_of_a_workflow(drain):
+    workflow(name="shop.letter", aliases=["shop.old_letter"])(lambda to: f"Dear {to}")
+    run = enqueue_by_name("shop.old_letter", "Ada")
+    drain()
+    assert run.result() == "Dear Ada"

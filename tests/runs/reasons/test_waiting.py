@@ -9,7 +9,7 @@ import pytest
 from django.db import connection
 from django.db.models.functions import Now
 
-from django_durable import Status, control
+from django_durable import Status, control, recv, workflow
 from django_durable.control import Cause
 from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
 from django_durable.models import AppVersion, Executor, Queue, RateStart
@@ -305,3 +305,13 @@ def test_a_finished_run_has_no_wait_reason(status):
 def test_an_unknown_id_raises_workflow_not_found():
     with pytest.raises(WorkflowNotFound):
         control.why_waiting("nobody")
+
+
+def test_the_reason_of_a_wait_for_a_message_has_its_topic_and_its_timeout(drain):
+    run = workflow(name="asks")(lambda: recv("answer", timeout=HOUR)).enqueue()
+    drain()
+    reason = control.why_waiting(run)[-1]
+    assert isinstance(reason, control.Reason)
+    assert (reason.cause, reason.todo) == (Cause.MESSAGE, "")
+    assert "answer" in reason.text
+    assert abs(reason.until - HOUR - run.record.created_at) < timedelta(minutes=1)

@@ -7,6 +7,7 @@ import sys
 import threading
 
 import pytest
+from asgiref.sync import async_to_sync
 from django.core.management import CommandError, call_command
 from django.db import OperationalError, connection, transaction
 
@@ -298,3 +299,8 @@ def test_a_process_that_only_starts_runs_does_not_count_as_a_worker():
     finally:
         let_go.set()
     run.result(timeout=30)
+
+
+def test_astart_executes_the_run_without_a_worker():
+    run = async_to_sync(echo.using(id="here").astart)(1)
+    assert (run.id, run.result(timeout=10)) == ("here", 1)

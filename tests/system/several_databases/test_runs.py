@@ -13,7 +13,7 @@ from django.db import transaction
 import django_durable as durable
 from django_durable import control, step, workflow
 from django_durable.exceptions import InsideWorkflow, InvalidOption, WorkflowNotFound, WrongDatabase
-from django_durable.models import Limit, Message, Queue, WorkflowStatus
+from django_durable.models import DEFAULT_QUEUE, Limit, Message, Queue, WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import assert_survives, drain, enqueued, shift
 from django_durable.views import RunView
@@ -246,3 +246,14 @@ def test_assert_survives_resets_all_databases_before_each_crash():
         assert [run.result() for run in runs] == [2, 4]
 
     assert len(assert_survives(start, check=check)) == 2
+
+
+def test_databases_lists_the_main_database_first():
+    assert control.databases() == ["default", "second"]
+
+
+def test_for_queue_queries_the_database_of_a_queue_unless_one_was_chosen():
+    Queue.objects.set("bulk-mail", concurrency=2)
+    assert Queue.objects.for_queue("bulk-mail").get(name="bulk-mail").concurrency == 2
+    assert Queue.objects.for_queue(DEFAULT_QUEUE).db == "default"
+    assert Queue.objects.using("default").for_queue("bulk-mail").db == "default"

@@ -112,3 +112,10 @@ def test_send_many_returns_nothing(receiver):
     drain()
     assert finish(run) == first_answers[0] == [None, None]
     assert send_many([receiver], "yes") is None
+
+
+def test_send_many_delivers_a_message_with_an_idempotency_key_once_to_each_run():
+    runs = workflow(name="test.collector")(lambda: list(iter(recv, None))).enqueue_many([((), {})] * 2)
+    send_many(runs[:1], "yes", idempotency_key="approval")
+    send_many(runs, "yes", idempotency_key="approval")
+    assert [finish(run) for run in runs] == [["yes"], ["yes"]]

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from django_durable import step, step_context, workflow
+from django_durable import StepContext, step, step_context, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Limit
 
@@ -62,3 +62,15 @@ def test_a_soft_timeout_can_raise_a_custom_exception_class():
 def test_the_using_method_of_a_step_rejects_invalid_options_immediately(options):
     with pytest.raises(InvalidOption, match="timeout"):
         nap.using(**options)
+
+
+@pytest.mark.django_db
+def test_the_context_of_a_step_names_its_run_and_its_recorded_call(drain):
+    contexts = []
+    remind = step(name="remind")(lambda: contexts.append(step_context()))
+    run = workflow(name="chase")(lambda: [remind(), remind()]).enqueue()
+    drain()
+    assert all(isinstance(each, StepContext) for each in contexts)
+    assert [(each.workflow_id, each.number, each.name) for each in contexts] == [
+        (run.id, each.number, "remind") for each in run.steps()
+    ]
