@@ -11,8 +11,10 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.management import call_command
 from django.core.management.sql import emit_post_migrate_signal
 
-from django_durable import discovery
+from django_durable import discovery, schedule, workflow
+from django_durable.models import Schedule
 from django_durable.registry import workflows
+from django_durable.signals import code_loaded
 
 USES_PACKAGE = "from django_durable import workflow\n"
 DECLARES = "@workflow(name='bakery.bake')\ndef bake(): ...\n"
@@ -107,3 +109,16 @@ def test_a_broken_workflows_module_fails_the_schedule_sync_after_migrate(start):
     start(workflows=USES_PACKAGE + "raise ValueError('broken')")
     with pytest.raises(ValueError, match="broken"):
         emit_post_migrate_signal(verbosity=0, interactive=False, db="default")
+
+
+@pytest.mark.django_db
+def test_migrate_stores_a_schedule_that_a_receiver_of_code_loaded_declares():
+    bake = workflow(name="bakery.bake")(lambda: None)
+
+    def declare(**_):
+        code_loaded.disconnect(declare)
+        schedule(name="mornings", cron="0 4 * * *")(bake)
+
+    code_loaded.connect(declare)
+    emit_post_migrate_signal(0, False, "default")
+    assert Schedule.objects.filter(name="mornings").exists()

@@ -187,3 +187,11 @@ def test_table_columns_stay_aligned_with_wide_and_control_characters():
         "\\x1b[2J\\n  100",
     ]
     assert table(["key", "n"], []) == ["key  n"]
+
+
+def test_no_pattern_turns_a_pattern_into_the_limit_of_one_key():
+    echo.using(limit_key="customer:1").enqueue_many([((1,), {})] * 3)
+    durable_limits("set", "customer:*", "--concurrency", "1", "--pattern")
+    assert len(claim_ready()) == 1
+    durable_limits("set", "customer:*", "--no-pattern")
+    assert len(claim_ready()) == 2

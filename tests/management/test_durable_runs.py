@@ -339,3 +339,10 @@ def test_a_dry_run_warns_that_resuming_runs_does_not_resume_their_queue():
     run_in(Status.ENQUEUED)
     control.pause("default")
     assert "durable_queues resume" in command("resume", "--queue", "default", "--dry-run")
+
+
+def test_the_limit_option_lists_only_the_newest_runs(bill):
+    ids = [bill.enqueue(amount).id for amount in range(3)]
+    assert [run["id"] for run in json.loads(command("list", "--limit", "2", "--format", "json"))] == ids[
+        :0:-1
+    ]

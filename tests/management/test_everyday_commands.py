@@ -302,3 +302,30 @@ def test_the_options_of_django_can_follow_a_subcommand(shell, options):
     assert shell(f"durable_queues pause {options} mail", None) == ""
     queue.refresh_from_db()
     assert queue.paused_at is not None
+
+
+def test_durable_status_with_watch_refreshes_until_it_is_interrupted(add):
+    class Watched(StringIO):
+        def flush(self):
+            if WorkflowStatus.objects.exists():
+                raise KeyboardInterrupt
+            add.enqueue(1)
+
+    call_command("durable_status", "--watch", "0.1", "--format", "json", stdout=(out := Watched()))
+    reports = map(json.loads, out.getvalue().strip().splitlines())
+    assert [sum(queue["in_line"] for queue in report["queues"]) for report in reports] == [0, 1]
+
+
+def test_durable_enqueue_gives_the_run_its_queue_and_its_priority(add):
+    QueueFactory(name="mail")
+    command("durable_enqueue", "shop.add", "number=1", "--queue", "mail", "--priority", "4")
+    assert list(WorkflowStatus.objects.values_list("queue", "priority")) == [("mail", 4)]
+
+
+def test_durable_prune_with_a_status_keeps_the_old_runs_of_other_statuses(add):
+    succeeded = add.enqueue(1)
+    add.enqueue(2).cancel()
+    drain()
+    WorkflowStatus.objects.update(completed_at=timezone.now() - timedelta(days=2))
+    command("durable_prune", "--older-than", "1d", "--status", "cancelled", "--no-input")
+    assert WorkflowStatus.objects.get().id == succeeded.id

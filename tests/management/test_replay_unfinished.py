@@ -279,3 +279,9 @@ def test_a_value_that_cannot_be_read_is_reported_with_its_class_and_field(monkey
     assert changed.__name__ in cause
     assert field in cause
     assert "secret" not in cause
+
+
+def test_the_workflow_option_restricts_the_check_to_that_workflow():
+    deploy(waits).enqueue()
+    deploy(waits, "other").enqueue()
+    assert (check()["checked"], check("--workflow", "order")["checked"]) == (2, 1)

@@ -317,3 +317,35 @@ def test_a_scheduled_run_replays_without_a_mismatch(report, drain):
     Scheduler("default").run_once()
     drain()
     assert control.replay(WorkflowStatus.objects.get().id).fits
+
+
+def test_a_declared_schedule_delays_its_run_by_at_most_its_jitter(report):
+    random.seed(0)  # A very short delay would already be over.
+    schedule(name="nightly", cron=HOURLY, jitter=timedelta(days=9))(report)
+    sync("default")
+    [*_, hour] = hours(ago(hours=0))
+    due_since("nightly", hour)
+    Scheduler("default").run_once()
+    assert hour < WorkflowStatus.objects.get().delay_until < hour + timedelta(days=9)
+
+
+def test_pause_resume_and_delete_return_whether_they_changed_the_schedule(report):
+    schedules.set("nightly", report, cron=HOURLY)
+    for change in (schedules.pause, schedules.resume, schedules.delete):
+        assert [change("nightly"), change("nightly")] == [True, False]
+
+
+def test_deleting_a_schedule_keeps_its_runs(report, drain):
+    schedules.set("nightly", report, cron=HOURLY)
+    run = schedules.run_now("nightly")
+    schedules.delete("nightly")
+    drain()
+    assert run.status == "SUCCESS"
+
+
+def test_a_declared_schedule_cannot_be_deleted(report):
+    schedule(name="nightly", cron=HOURLY)(report)
+    sync("default")
+    with pytest.raises(InvalidSchedule):
+        schedules.delete("nightly")
+    assert Schedule.objects.filter(name="nightly").exists()

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from django.core.management import CommandError, call_command
 
-from django_durable import Status, logs, step, workflow
+from django_durable import Status, control, logs, schedules, step, workflow
 from django_durable.core.run import (
     Cancelled,
     Completed,
@@ -29,7 +29,7 @@ from django_durable.core.run import (
 )
 from django_durable.instrumentation import Span, report
 from django_durable.management import log_setup
-from django_durable.models import Limit
+from django_durable.models import Limit, Schedule
 from django_durable.payloads.errors import describe
 from django_durable.worker.options import add_arguments, build_child_arguments, build_options, get_child_file
 from django_durable.worker.signals import StopRequests
@@ -412,3 +412,37 @@ def test_run_queues_accepts_timedelta_options_and_logs_its_slot_count(capsys):
     assert run.status == Status.SUCCESS
     assert "with 1 slot and" in "".join(capsys.readouterr())
     assert sys.getswitchinterval() == pytest.approx(0.005)  # The process belongs to the caller.
+
+
+def test_reloading_can_be_turned_on_and_off():
+    assert [parse(flag)["reload"] for flag in ("--reload", "--no-reload")] == [True, False]
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_a_worker_with_no_scheduler_leaves_a_due_schedule_to_other_workers():
+    schedules.set("daily", workflow(name="shop.report", schedulable=True)(lambda: None), cron="@daily")
+    Schedule.objects.update(next_at=datetime.now(UTC) - timedelta(days=2))
+    call_command("run_queues", "--burst", "--no-scheduler", "-v0")
+    assert control.list_workflows(schedule="daily") == []
+    call_command("run_queues", "--burst", "-v0")
+    assert control.list_workflows(schedule="daily", status="succeeded")
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_a_worker_executes_no_more_async_runs_at_once_than_it_has_async_slots():
+    order = []
+
+    @step
+    async def note(what):
+        order.append(what)
+
+    @workflow(name="shop.turns")
+    async def turns():
+        await note("begins")
+        await note("ends")
+
+    turns.enqueue_many([((), {})] * 3)
+    call_command("run_queues", "--burst", "--async-slots", "1", "-v0")
+    assert order == ["begins", "ends"] * 3
