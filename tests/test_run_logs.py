@@ -297,3 +297,14 @@ def test_many_lines_take_bounded_memory_and_storage(admin_client, read):
     assert run.result() < 50_000  # objects
     assert "lines were dropped" in admin_client.get(page(run)).text
     assert "lines were dropped" in run_command("show", run.id)
+
+
+def test_lines_below_the_level_of_the_handler_are_not_stored(read, monkeypatch):
+    monkeypatch.setattr(logger, "handlers", [RunLogHandler(level=logging.WARNING)])
+
+    @workflow(name="order")
+    def order():
+        logger.info("routine")
+        logger.warning("unusual")
+
+    assert read(execute(order.enqueue())) == ["unusual"]

@@ -13,7 +13,7 @@ from django.db import transaction
 from django.db.models import F, QuerySet, Window
 from django.db.models.functions import RowNumber
 
-from django_durable import in_batches, step, workflow
+from django_durable import Selection, in_batches, step, workflow
 from django_durable.admin import batch_action, enqueue_selection
 from django_durable.exceptions import InvalidOption, WorkflowIDInUse
 from django_durable.models import Event, StreamEntry, WorkflowStatus
@@ -245,3 +245,20 @@ def test_batch_action_requires_the_change_permission_of_the_model(client, change
     client.force_login(viewer)
     client.post("/admin/auth/user/", {"action": "test.change_rows", "_selected_action": [viewer.pk]})
     assert not WorkflowStatus.objects.exists()
+
+
+def test_batch_action_uses_the_given_description_and_permissions(client, change, monkeypatch):
+    action = batch_action(change, description="Count these", permissions=["view"])
+    monkeypatch.setattr(admin.site.get_model_admin(User), "actions", [action])
+    viewer = User.objects.create(username="viewer", is_staff=True)
+    viewer.user_permissions.add(Permission.objects.get(codename="view_user"))
+    client.force_login(viewer)
+    assert "Count these" in client.get("/admin/auth/user/").text
+    client.post("/admin/auth/user/", {"action": "test.change_rows", "_selected_action": [viewer.pk]})
+    assert WorkflowStatus.objects.get().name == "test.change_rows"
+
+
+def test_the_workflow_gets_a_selection_that_knows_the_number_of_its_rows(change):
+    selection = enqueue_selection(change, CHOSEN).arguments()["selection"]
+    assert isinstance(selection, Selection)
+    assert selection.count == 8

@@ -117,3 +117,24 @@ def test_a_tool_can_have_its_own_retry_options(name, status):
     run = enqueued(respond, DjangoDurability(tools=tries), look_up)
     drain()
     assert run.status == status
+
+
+@pytest.mark.parametrize(
+    ("tools", "status"), [(None, "SUCCESS"), ({"look_up": StepOptions(max_attempts=1)}, "ERROR")]
+)
+def test_the_options_for_all_tools_apply_unless_a_tool_has_its_own(tools, status):
+    outages = [ConnectionError("scripted")]
+
+    async def look_up() -> str:
+        if outages:
+            raise outages.pop()
+        return "a cup"
+
+    def respond(messages, info):
+        part = TextPart("done") if len(messages) > 1 else ToolCallPart("look_up", {})
+        return ModelResponse(parts=[part])
+
+    twice = StepOptions(max_attempts=2, interval=0)
+    run = enqueued(respond, DjangoDurability(tool=twice, tools=tools), look_up)
+    drain()
+    assert run.status == status

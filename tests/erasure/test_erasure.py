@@ -18,9 +18,9 @@ from django_durable import (
     step,
     workflow,
 )
-from django_durable.erasure import erase
+from django_durable.erasure import Report, erase
 from django_durable.exceptions import InvalidOption, WorkflowNotFound
-from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.testapp.models import Customer, Order
 
@@ -417,3 +417,12 @@ def test_erasing_a_child_clears_the_argument_hashes_of_its_parents_steps(ada, bi
     finish(erase(ada))
     assert steps.exists()
     assert not steps.exclude(digest=None).exists()
+
+
+def test_the_cleanup_run_goes_to_the_given_queue(ada, bill):
+    Queue.objects.set("privacy")
+    bill.enqueue(ada)
+    drain()
+    erasure = erase(ada, queue="privacy")
+    drain("privacy")
+    assert erasure.result(timeout=0) == Report(erased=1, kept={}, row_deleted=True)

@@ -11,6 +11,7 @@ from django.core.management import CommandError, call_command
 from django_durable import Status, continue_as_new, control, in_batches, recv, send, step, workflow
 from django_durable.admin import enqueue_selection
 from django_durable.checks import check_settings
+from django_durable.exceptions import UnknownModel
 from django_durable.testing import drain, shift
 from tests.testapp.models import Customer, Order
 
@@ -175,3 +176,10 @@ def test_the_system_check_reports_an_invalid_renamed_models_setting(settings, re
     [error] = check_settings()
     settings.DURABLE = {}
     assert "RENAMED_MODELS" in error.msg
+
+
+def test_loading_an_argument_of_a_renamed_model_raises_unknown_model(order, settings):
+    with before_the_rename(settings):
+        run = workflow(name="read")(lambda order: order.pk).enqueue(order)
+    with pytest.raises(UnknownModel, match=r"testapp\.Basket"):
+        run.arguments()["order"].refresh_from_db()

@@ -18,6 +18,7 @@ from django.db import IntegrityError
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
+from django_durable import register_exception, workflow
 from django_durable.exceptions import Fail, StepFailed, StepRetriesExhausted, UnexpectedStep
 from django_durable.payloads.errors import (
     DEPTH,
@@ -496,3 +497,26 @@ def test_a_cause_whose_class_is_missing_is_restored_as_step_failed():
     error.__cause__ = Local("inner")
     back = again(error)
     assert (type(back), type(back.__cause__), back.__cause__.message) == (ValueError, StepFailed, "inner")
+
+
+class Sealed(Exception):
+    """Keeps its code in a function, which can't be stored."""
+
+    def __init__(self, code):
+        super().__init__("sealed")
+        self.read = lambda: code
+
+
+@pytest.mark.django_db
+def test_the_result_of_a_run_raises_a_registered_exception_with_its_value(drain):
+    register_exception(Sealed, dump=lambda error: error.read(), load=Sealed)
+
+    @workflow(name="sealed")
+    def fails():
+        raise Sealed(404)
+
+    run = fails.enqueue()
+    drain()
+    with pytest.raises(Sealed) as raised:
+        run.result()
+    assert raised.value.read() == 404

@@ -227,3 +227,12 @@ def test_a_task_that_is_declared_with_an_id_warns_at_each_enqueue(jobs, monkeypa
     monkeypatch.setattr(jobs, "add", replace(jobs.add, id="report"))
     assert [jobs.add.enqueue(1).id for _ in range(2)] == ["report", "report"]
     assert caplog.text.count("using(id") == 2
+
+
+@pytest.mark.parametrize(("name", "status"), [("ImmediateBackend", "FAILED"), ("DummyBackend", "READY")])
+def test_a_backend_for_tests_accepts_retry_options_but_retries_nothing_and_stores_no_run(
+    jobs, settings, name, status
+):
+    settings.TASKS = {"default": {"BACKEND": f"django_durable.tasks.{name}"}}
+    assert jobs.succeed_at.enqueue(2).status == status
+    assert not WorkflowStatus.objects.exists()

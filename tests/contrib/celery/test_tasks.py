@@ -29,8 +29,11 @@ from django_durable import control, retrieve, step, workflow
 from django_durable.exceptions import StepTimeout
 from django_durable.instrumentation import subscribe
 from django_durable.models import Limit, WorkflowStatus
+from django_durable.runs import caller_context
+from django_durable.signals import workflow_enqueued
 from django_durable.testing import drain, fail_step, shift
 from django_durable.worker.maintenance.retention import Pruner
+from django_durable.workflows.runtime.hooks import around_steps
 from tests.contrib.celery import project
 from tests.contrib.celery.project import add, calls, count_down, echo, fail, flaky
 from tests.support.crashes import die
@@ -550,3 +553,26 @@ def test_a_time_limit_is_ignored_with_a_warning_if_the_platform_cannot_fork(monk
     echo.apply_async([1], time_limit=61)
     call_command("run_queues", "--burst")
     assert (calls, "time limits are ignored" in caplog.text) == ([1], True)
+
+
+def test_a_task_continues_the_trace_in_which_it_was_sent(new_app, settings, monkeypatch, request):
+    trace = pytest.importorskip("opentelemetry.trace")
+    provider = pytest.importorskip("opentelemetry.sdk.trace").TracerProvider()
+    monkeypatch.setattr(trace, "get_tracer", provider.get_tracer)
+    settings.DURABLE = {"CONTEXT": ["django_durable.tracing.TraceContext"]}
+    request.addfinalizer(forget_tracing)
+
+    @new_app().task(name="read_trace", shared=False)
+    def read_trace():
+        return trace.get_current_span().get_span_context().trace_id
+
+    with provider.get_tracer("shop").start_as_current_span("POST /orders") as span:
+        result = read_trace.delay()
+    drain()
+    assert result.get() == span.get_span_context().trace_id
+
+
+def forget_tracing():
+    around_steps.clear()
+    workflow_enqueued.disconnect(dispatch_uid="django_durable.tracing")
+    caller_context._load_hook.cache_clear()

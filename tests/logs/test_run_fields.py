@@ -1,0 +1,38 @@
+"""`RunFields` and `JSONLines` on a handler of the project."""
+
+from __future__ import annotations
+
+import json
+import logging
+from io import StringIO
+
+import pytest
+
+from django_durable import step, workflow
+from django_durable.logs import JSONLines, RunFields
+
+pytestmark = pytest.mark.django_db
+
+
+def log_around_a_run(formatter, drain):
+    """Log in a step and then outside its run. Return the run's id and both lines."""
+    logger, handler = logging.Logger("shop"), logging.StreamHandler(output := StringIO())
+    handler.addFilter(RunFields())
+    handler.setFormatter(formatter)
+    logger.addHandler(handler)
+    charge = step(name="charge")(lambda: logger.warning("Charging"))
+    run = workflow(name="shop.sell")(lambda: charge()).enqueue()
+    drain()
+    logger.warning("Done")
+    return run.id, output.getvalue().splitlines()
+
+
+def test_a_record_gets_its_run_workflow_and_step_or_empty_strings_outside_a_run(drain):
+    run_id, lines = log_around_a_run(logging.Formatter("%(workflow_id)s|%(workflow)s|%(step)s"), drain)
+    assert lines == [f"{run_id}|shop.sell|charge", "||"]
+
+
+def test_a_json_line_names_its_run_and_its_step(drain):
+    run_id, lines = log_around_a_run(JSONLines(), drain)
+    line = json.loads(lines[0])
+    assert (line["message"], line["workflow_id"], line["step"]) == ("Charging", run_id, "charge")
