@@ -19,7 +19,7 @@ only_if_thorough = pytest.mark.skipif(not IS_THOROUGH, reason="runs with THOROUG
 
 # The slow files and folders, below tests/. Single tests and classes are marked with `pytest.mark.slow`.
 SLOW = (
-    # The manual's code and the programs of earlier releases, whose features have quick tests of their own.
+    # The manual's code and the stored runs of earlier releases, whose features have quick tests of their own.
     "docs/",
     "releases/",
     # Scans of the whole source. The pre-push hook runs them too.

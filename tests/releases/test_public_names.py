@@ -1,8 +1,9 @@
-"""Every released public name still exists, accepts the same arguments, and is used by a test program."""
+"""Every released public name still exists, accepts the same arguments, and is used by a test."""
 
 from __future__ import annotations
 
 import ast
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -49,15 +50,33 @@ def test_every_released_public_name_exists_and_accepts_its_original_arguments(re
     assert [path for path in installed if path not in now or not takes(now[path], released[path])] == []
 
 
-def test_the_backward_compatibility_tests_use_every_released_name_and_option(released):
-    used = set()
-    program = "\n".join(path.read_text() for path in HERE.glob("test_program*.py"))
-    for node in ast.walk(ast.parse(program.replace("from __future__ import annotations", ""))):
-        used |= {getattr(node, field, None) for field in ("id", "attr", "arg", "name")}
-        if isinstance(node, ast.Constant) and isinstance(node.value, str):
-            used |= set(node.value.split())
-    wanted = {name_to_use(path, parameters) for path, parameters in released.items()}
-    for parameters in released.values():
-        wanted |= set(parameters[parameters.index("*") + 1 :] if "*" in parameters else parameters[:0])
-        wanted |= {name for name in parameters if name.startswith("--")}
-    assert sorted(name for name in wanted - used if not name.startswith("**")) == []
+def find_words(source: str) -> set[str]:
+    """Return the names that code uses, and the words of its strings. Comments and docstrings don't count."""
+    nodes = list(ast.walk(ast.parse(source)))
+    docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}
+    words = {getattr(node, field, None) for node in nodes for field in ("id", "attr", "arg")}
+    for node in nodes:
+        if isinstance(node, ast.Constant) and isinstance(node.value, str) and node not in docstrings:
+            for word in node.value.split():
+                words.add(re.split("[=(]", word)[0])  # as in --slots=2, or a call in generated code
+                if word.startswith("django_durable."):  # a path in a setting
+                    words.add(re.split("[.:]", word)[-1])
+    return words
+
+
+def list_keywords_and_flags(parameters: list[str]) -> set[str]:
+    keywords = parameters[parameters.index("*") + 1 :] if "*" in parameters else []
+    flags = [name for name in parameters if name.startswith("--")]
+    return {name for name in keywords + flags if not name.startswith("**")}
+
+
+def test_every_released_name_and_option_that_still_exists_is_used_by_a_test(released, now):
+    wanted = set()
+    for path in released.keys() & now.keys():
+        wanted.add(name_to_use(path, released[path]))
+        wanted |= list_keywords_and_flags(released[path]) & set(now[path])
+    for path in HERE.parent.rglob("*.py"):
+        source = path.read_text()
+        if path.name != "public_names.py" and any(name in source for name in wanted):
+            wanted -= find_words(source)
+    assert sorted(wanted) == []

@@ -35,7 +35,6 @@ SHARED_SETUP = {  # files with an expensive module fixture, which each process w
     "tests/meta/test_check_skips.py",
     "tests/meta/test_distributions.py",
     "tests/releases/test_mixed_releases.py",
-    "tests/releases/test_program_0_2_databases.py",
     "tests/releases/test_public_names.py",
     "tests/system/production_stack/test_deleted_tenants.py",
     "tests/system/production_stack/test_model_libraries.py",
