@@ -82,6 +82,7 @@ SLOW = (
     "contrib/celery/test_databases.py",
     "migrations/test_backfills.py",
     "migrations/test_history.py",
+    "migrations/test_old_workers.py",
     "migrations/test_other_vendors.py",
     "migrations/test_released_schemas.py",
     "models/test_loaded_runs.py",
@@ -208,7 +209,6 @@ THOROUGH = (
     # Earlier releases with their optional libraries and their demos.
     "example_project/test_earlier_demos.py",
     "system/production_stack/test_agents_across_releases.py",
-    "system/production_stack/test_pydantic_across_releases.py",
 )
 
 

@@ -125,8 +125,6 @@ def test_an_outdated_psycopg_is_an_error(monkeypatch, version, is_enough):
         ({"LEASE": 30, "POLL_INTERVAL": 29}, []),
         ({"LEASE": 4}, ["durable.W002"]),
         ({"LEASE": 5}, []),
-        ({"TAIL": "sequence"}, ["durable.W006"]),
-        ({"TAIL": "snapshot"}, []),
         ({"LEASE": 1, "POLL_INTERVAL": 5}, ["durable.W001", "durable.W002"]),
         ({"LEASE": 30, "QUEUES": {"slow": {"polling_interval": 30}}}, ["durable.W001"]),
         ({"LEASE": 30, "QUEUES": {"slow": {"polling_interval": 29}}}, []),

@@ -12,11 +12,11 @@ import django_durable.models.queue
 from django.db import migrations, models
 
 from django_durable.core.states import Status
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import InstallFunctions, RunStatements, drop_functions
 
 
 class Migration(migrations.Migration):
-    """Create the schema of 0.5.0 in a new database. Existing databases apply the replaced migrations."""
+    """Create the schema in a new database. Existing databases apply the replaced migrations."""
 
     replaces = [
         ("durable", "0001_initial"),
@@ -1486,21 +1486,11 @@ class Migration(migrations.Migration):
             },
         ),
         RunStatements("0001_table_options", "0001_table_options_reverse"),
-        RunStatements(None, "0001_functions_reverse"),
-        RunStatements("0013_functions", "0013_functions_reverse"),
-        RunStatements("0017_format_triggers", "0017_format_triggers_reverse"),
-        RunStatements("0021_schedule_trigger", "0010_schedule_trigger_reverse"),
-        RunStatements("0023_turn_triggers", "0023_turn_triggers_reverse"),
-        RunStatements("0024_follow_up_triggers", "0024_follow_up_triggers_reverse"),
-        RunStatements("0026_pattern_check", None),
-        RunStatements("0027_turn_trigger", None),
-        RunStatements("0027_follow_up_trigger", "0027_follow_up_trigger_reverse"),
-        RunStatements("0027_search_paths", None),
-        RunStatements("0027_server_id", "0027_server_id_reverse"),
+        RunStatements("0023_turn_options", None),
         RunStatements("0030_analyze_threshold", None),
-        RunStatements("0032_functions", None),
-        RunStatements("0033_check_identifier", None),
-        RunStatements("0035_functions", None),
+        # A project's migration may depend on this one, and enqueue runs before the later ones are applied.
+        InstallFunctions(),
+        migrations.RunPython(migrations.RunPython.noop, drop_functions),
     ]
 
     def apply(self, project_state, schema_editor, collect_sql=False):

@@ -1,13 +1,9 @@
-from django_durable.migrations._schema import OnlineMigration, RunStatements
+from django.db import migrations
 
 
-class Migration(OnlineMigration):
-    """Recreate the SQL functions of migration 0001, which are outdated in pre-release databases."""
+class Migration(migrations.Migration):
+    """This changed only functions or triggers, which `InstallFunctions` replaces later."""
 
     dependencies = [
         ("durable", "0005_delays_in_seconds"),
-    ]
-
-    operations = [
-        RunStatements("0001_functions", None),
     ]

@@ -4,7 +4,7 @@ import datetime
 
 from django.db import migrations, models
 
-from django_durable.migrations._schema import OnlineMigration, RunStatements
+from django_durable.migrations._schema import OnlineMigration
 
 
 class Migration(OnlineMigration):
@@ -64,5 +64,4 @@ class Migration(OnlineMigration):
                 name="durable_schedule_next_readable",
             ),
         ),
-        RunStatements("0010_schedule_trigger", "0010_schedule_trigger_reverse"),
     ]

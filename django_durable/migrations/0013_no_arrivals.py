@@ -7,7 +7,7 @@ MARKS = ("line", "group_line", "enqueued_xid")
 
 
 class Migration(OnlineMigration):
-    """Stop giving queued runs an arrival number, so that a later release can drop its column and index."""
+    """Stop giving queued runs an arrival number."""
 
     dependencies = [
         ("durable", "0012_places_of_cancelled_runs"),
@@ -30,6 +30,4 @@ class Migration(OnlineMigration):
                 name="durable_in_line",
             ),
         ),
-        RunStatements(None, "0001_functions"),
-        RunStatements("0013_functions", "0013_functions_reverse"),
     ]

@@ -1,13 +1,9 @@
-from django_durable.migrations._schema import OnlineMigration, RunStatements
+from django.db import migrations
 
 
-class Migration(OnlineMigration):
-    """Recreate the SQL functions of migration 0013, in case a database got an unreleased version of them."""
+class Migration(migrations.Migration):
+    """This changed only functions or triggers, which `InstallFunctions` replaces later."""
 
     dependencies = [
         ("durable", "0014_rights_of_commands"),
-    ]
-
-    operations = [
-        RunStatements("0013_functions", None),
     ]

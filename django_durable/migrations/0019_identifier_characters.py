@@ -1,13 +1,9 @@
-from django_durable.migrations._schema import OnlineMigration, RunStatements
+from django.db import migrations
 
 
-class Migration(OnlineMigration):
-    """Make the SQL functions reject the same ids as Python does, in every locale."""
+class Migration(migrations.Migration):
+    """This changed only functions or triggers, which `InstallFunctions` replaces later."""
 
     dependencies = [
         ("durable", "0018_fingerprints"),
-    ]
-
-    operations = [
-        RunStatements("0019_check_identifier", "0013_functions"),
     ]

@@ -1,7 +1,7 @@
 from django.db import migrations, models
 from django.db.models.functions import Now
 
-from django_durable.migrations._schema import OnlineMigration, RunStatements
+from django_durable.migrations._schema import OnlineMigration
 
 
 class Migration(OnlineMigration):
@@ -26,6 +26,4 @@ class Migration(OnlineMigration):
                 editable=False,
             ),
         ),
-        RunStatements("0010_schedule_trigger_reverse", "0010_schedule_trigger"),
-        RunStatements("0021_schedule_trigger", "0010_schedule_trigger_reverse"),
     ]

@@ -55,5 +55,5 @@ class Migration(OnlineMigration):
                 ],
             },
         ),
-        RunStatements("0023_turn_triggers", "0023_turn_triggers_reverse"),
+        RunStatements("0023_turn_options", None),
     ]

@@ -1,7 +1,7 @@
 import django.db.models.deletion
 from django.db import migrations, models
 
-from django_durable.migrations._schema import OnlineMigration, RunStatements
+from django_durable.migrations._schema import OnlineMigration
 
 
 class Migration(OnlineMigration):
@@ -46,5 +46,4 @@ class Migration(OnlineMigration):
                 "indexes": [models.Index(fields=["workflow", "key"], name="durable_undo_of_run")],
             },
         ),
-        RunStatements("0024_follow_up_triggers", "0024_follow_up_triggers_reverse"),
     ]

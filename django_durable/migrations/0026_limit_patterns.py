@@ -1,6 +1,6 @@
 from django.db import migrations, models
 
-from django_durable.migrations._schema import OnlineMigration, RunStatements
+from django_durable.migrations._schema import OnlineMigration
 
 
 class Migration(OnlineMigration):
@@ -33,5 +33,4 @@ class Migration(OnlineMigration):
                 violation_error_message="A pattern must end with *, and contain no other *.",
             ),
         ),
-        RunStatements("0026_pattern_check", "0026_pattern_check_reverse"),
     ]

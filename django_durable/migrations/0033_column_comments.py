@@ -12,7 +12,6 @@ class Migration(OnlineMigration):
     ]
 
     operations = [
-        RunStatements("0033_check_identifier", "0019_check_identifier"),
         RunStatements("0033_comments", "0033_comments_reverse"),
         migrations.SeparateDatabaseAndState(
             state_operations=[

@@ -1,11 +1,9 @@
-from django_durable.migrations._schema import OnlineMigration, RunStatements
+from django.db import migrations
 
 
-class Migration(OnlineMigration):
+class Migration(migrations.Migration):
+    """This changed only functions or triggers, which `InstallFunctions` replaces later."""
+
     dependencies = [
         ("durable", "0034_unambiguous_indexes"),
-    ]
-
-    operations = [
-        RunStatements("0035_functions", "0032_functions"),
     ]

@@ -1,11 +1,9 @@
-from django_durable.migrations._schema import OnlineMigration, RunStatements
+from django.db import migrations
 
 
-class Migration(OnlineMigration):
+class Migration(migrations.Migration):
+    """This changed only functions or triggers, which `InstallFunctions` replaces later."""
+
     dependencies = [
         ("durable", "0041_inherited_options"),
-    ]
-
-    operations = [
-        RunStatements("0042_follow_up_trigger", "0042_follow_up_trigger_reverse"),
     ]

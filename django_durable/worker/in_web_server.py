@@ -20,7 +20,6 @@ from django_durable.worker.signals import StopRequests
 
 GRACE = 10.0  # seconds beyond the shutdown timeout
 SHUTDOWN_TIMEOUT = 20.0  # seconds; gunicorn and Kubernetes kill a process after 30
-SWITCHES = ("listens", "maintains", "schedules")  # opposites of no_listen, no_maintenance and no_scheduler
 NO_LIFESPAN = (
     "This server sends no ASGI lifespan events, so the worker cannot drain when the server stops. Its runs "
     "will be recovered after its lease has expired. Enable lifespan events to avoid this."
@@ -45,9 +44,8 @@ class BackgroundWorker:
     def __init__(self, *, database: str | None = None, **options: Any) -> None:
         if database and database not in connections:
             raise ImproperlyConfigured(f"There is no database {database!r} in DATABASES.")
-        switches = {name: options.pop(name) for name in SWITCHES if name in options}
         keywords = {"database": database, "shutdown_timeout": SHUTDOWN_TIMEOUT, **options}
-        self.options = replace(parse_keywords(keywords), **switches)
+        self.options = parse_keywords(keywords)
         self._requests = StopRequests()
         self._thread: threading.Thread | None = None
 

@@ -58,29 +58,20 @@ def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_a_bulk_action_requires_an_upgraded_worker_if_its_search_term_contains_an_equals_sign(admin_client):
-    ExecutorFactory(format=5)
+def test_a_background_bulk_action_finds_runs_by_a_search_term_that_contains_an_equals_sign(admin_client):
     failed(3, raised=ConnectionError("status=502"))
-    assert not ask(admin_client, "retry", q="502").context["lacks_worker"]
-    question = ask(admin_client, "retry", q="status=502")
-    assert question.context["lacks_worker"]
-    admin_client.post(question.context["address"])
-    change = WorkflowStatus.objects.get(name=bulk.NAME)
-    assert change.headers["min_format"] == 6
-    execute_claimed(claim(change, ExecutorFactory(format=6).pk))
+    admin_client.post(ask(admin_client, "retry", q="status=502").context["address"])
+    execute_claimed(claim(WorkflowStatus.objects.get(name=bulk.NAME), ExecutorFactory().pk))
     assert statuses(name="admin.job") == [Status.ENQUEUED]
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_a_bulk_action_on_interrupted_runs_requires_an_upgraded_worker(admin_client):
-    ExecutorFactory(format=9)
+def test_a_background_bulk_action_can_select_the_interrupted_runs(admin_client):
     failed(3, queue="mail")
     WorkflowStatus.objects.update(activity=[{"event": "interrupt"}])
     failed(1)
-    question = ask(admin_client, "retry", interrupted="1")
-    assert question.context["lacks_worker"]
-    admin_client.post(question.context["address"])
-    execute_claimed(claim(WorkflowStatus.objects.get(name=bulk.NAME), ExecutorFactory(format=10).pk))
+    admin_client.post(ask(admin_client, "retry", interrupted="1").context["address"])
+    execute_claimed(claim(WorkflowStatus.objects.get(name=bulk.NAME), ExecutorFactory().pk))
     assert statuses(name="admin.job", queue="mail") == [Status.ENQUEUED]
     assert statuses(name="admin.job", queue="default") == [Status.ERROR]
 
@@ -139,14 +130,12 @@ def test_a_background_bulk_action_counts_the_runs_that_it_changes_and_those_that
 def test_the_confirmation_page_warns_if_no_worker_can_execute_a_background_bulk_action(admin_client):
     QueueFactory(name="mail")
     failed(3)
-    ExecutorFactory(format=2)  # It would ignore the filters that its release lacks.
     assert "durable_runs retry" in ask(admin_client, "retry", status="ERROR").text
     ExecutorFactory(queues=["mail"])
     question = ask(admin_client, "retry", status="ERROR")
     assert "durable_runs" not in question.text
     admin_client.post(question.context["address"])
-    run = WorkflowStatus.objects.get(name=bulk.NAME)
-    assert (run.queue, run.headers["min_format"]) == ("mail", 3)
+    assert WorkflowStatus.objects.get(name=bulk.NAME).queue == "mail"
 
 
 @pytest.mark.slow

@@ -54,7 +54,6 @@ def test_enqueue_selection_keeps_a_snapshot_of_the_selection_until_the_run_succe
     run = enqueue_selection(change, CHOSEN, size=size)
     Ledger.objects.update(step=F("run_id"))
     Ledger.objects.filter(pk=Ledger.objects.latest("pk").pk).update(step="chosen")
-    assert WorkflowStatus.objects.get(pk=run.id).headers["min_format"] == 3
     drain()
     assert (run.result(timeout=0), amounts(), StreamEntry.objects.count()) == (8, ONCE, 0)
 
@@ -136,11 +135,10 @@ def remove(change):
 
 
 def test_batches_use_the_original_queryset_class_without_reapplying_the_filters(remove):
-    run = enqueue_selection(remove, MarkingQuerySet(Ledger).filter(step="chosen"))
-    assert run.record.headers["min_format"] == 4
+    enqueue_selection(remove, MarkingQuerySet(Ledger).filter(step="chosen"))
     Ledger.objects.update(step="")
     drain()
-    assert (amounts(), WorkflowStatus.objects.get().headers["min_format"]) == (ONCE, 4)
+    assert amounts() == ONCE
 
 
 def test_a_selection_stored_without_a_queryset_class_uses_the_default_manager(remove, monkeypatch):

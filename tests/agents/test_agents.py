@@ -188,7 +188,6 @@ def test_a_second_click_in_the_admin_does_not_approve_a_later_call_with_the_same
     support.agent = support.deployed(approve=True, respond=refund_in_turn(1, 2, 3))
     run = support.workflow.enqueue("Three are broken")
     drain()
-    assert "min_format" not in run.record.headers
     address = reverse("admin:durable_workflowstatus_change", args=[run.id])
     for order in (1, 2, 3):
         page = admin_client.get(address).context["durable"]
@@ -200,7 +199,6 @@ def test_a_second_click_in_the_admin_does_not_approve_a_later_call_with_the_same
             drain()
             assert support.done["refund"] == order
     assert run.result() == "done"
-    assert run.record.headers["min_format"] == 3
 
 
 def test_a_duplicate_approval_does_not_approve_the_next_tool_call_after_continue_as_new(support):

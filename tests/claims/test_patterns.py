@@ -102,7 +102,7 @@ def test_steps_respect_a_pattern_limit_and_changes_to_it():
 class TestDisplay:
     @pytest.fixture
     def queued(self):
-        assert "each matching key" in durable_limits("set", "c:*", "--running", "2", "--pattern")
+        assert "each matching key" in durable_limits("set", "c:*", "--concurrency", "2", "--pattern")
         Limit.objects.set("c:9", max_running=3)
         runs = [*enqueue("c:1", each=1), *enqueue("c:9", "c:3", "c:2")]
         claim_by_key()

@@ -56,7 +56,7 @@ def test_sql_statements_use_only_known_statuses():
 def test_each_status_also_has_the_name_that_the_admin_shows():
     for status, label in LABELS.items():
         assert Status[label.upper()] is Status(label) is Status(label.lower()) is status
-        assert status.name == status.value  # Payloads store the name, which older workers have to know.
+        assert status.name == status.value  # Payloads store the name, so it must not change.
 
 
 @pytest.mark.parametrize("compare", [operator.eq, operator.ne])

@@ -50,8 +50,8 @@ def payloads():
 
 @pytest.fixture
 def received(payloads):
-    """A function that counts the notifications that workers of any release would react to."""
-    return lambda: payloads().count("")
+    """A function that counts the notifications that call workers."""
+    return lambda: len(list(filter(notifications.CALL.fullmatch, payloads())))
 
 
 @pytest.fixture
@@ -124,13 +124,6 @@ def test_sql_functions_notify_even_if_the_transaction_has_already_notified(subje
         echo.enqueue()
         cursor.execute("SELECT durable_enqueue('job', 'other'), durable_send(%s, '1')", [run.id])
     assert subjects() == {READY + "default", READY + "other", RUNS_AND_TIMERS}
-
-
-def test_an_empty_notification_from_an_older_release_is_treated_as_a_wildcard(subjects):
-    echo.enqueue()
-    with connection.cursor() as cursor:
-        cursor.execute("NOTIFY durable_line")
-    assert subjects() == {READY + "default", ANYTHING}
 
 
 def test_syncing_a_schedule_notifies_only_if_it_is_new_or_changed(received):

@@ -89,7 +89,6 @@ def test_the_settings_page_lists_each_key_with_its_default():
     rows = re.findall(r"^\| `([A-Z_]+)` \| `(.+?)` \|", text, re.MULTILINE)
     told = {key: default if key == "SERIALIZER" else ast.literal_eval(default) for key, default in rows}
     defaults = {key: getattr(conf.Settings(), name) for key, name in conf.KEYS.items()}
-    del defaults["TAIL"]  # obsolete, and only accepted for old projects
     assert import_string(told.pop("SERIALIZER")) is import_string(defaults.pop("SERIALIZER"))
     assert told == defaults
 

@@ -100,7 +100,7 @@ def test_every_name_of_a_status_selects_the_same_runs(select):
     names = [*ALL_STATUSES, *ALL_STATUSES.values(), "Missing code"]
     found = {name: select({"status": name}, f"--status '{name}'", status=name) for name in names}
     assert [name for name, ids in found.items() if not ids] == []
-    assert found["parked"] == found["quarantined"] == {PARKED}
+    assert found["quarantined"] == {PARKED}
     assert found["extra-attempt"] == {"extra"}
     assert found["waiting-for-approval"] == {"asks"}
     assert {"PENDING", "WAITING"} <= found["counts-toward-limits"]

@@ -98,10 +98,10 @@ def test_output_is_coloured_only_on_a_terminal(in_use, monkeypatch):
 
 
 def test_a_limit_is_set_edited_and_cleared():
-    assert durable_limits("set", "stripe", "--running", "3") == "stripe: 3 running\n"
-    told = durable_limits("set", "stripe", "--starts", "100", "--per", "1m30s")
+    assert durable_limits("set", "stripe", "--concurrency", "3") == "stripe: 3 running\n"
+    told = durable_limits("set", "stripe", "--rate-limit", "100", "--rate-period", "1m30s")
     assert told == "stripe: 3 running, 100 starts in 1 min 30 s\n"
-    assert durable_limits("set", "stripe", "--running", "None") == "stripe: 100 starts in 1 min 30 s\n"
+    assert durable_limits("set", "stripe", "--concurrency", "None") == "stripe: 100 starts in 1 min 30 s\n"
     limit = Limit.objects.get()
     assert (limit.max_running, limit.max_starts, limit.window) == (None, 100, timedelta(seconds=90))
     assert durable_limits("clear", "stripe") == "stripe: unlimited from the next claim\n"
@@ -113,21 +113,21 @@ def test_a_limit_is_set_edited_and_cleared():
     ("arguments", "words"),
     [
         (["stripe"], "--concurrency N"),
-        (["stripe", "--running=0"], "'stripe': concurrency"),
-        (["stripe", "--running=1.5"], "'1.5'"),
-        (["stripe", "--running="], "--concurrency expects a positive integer"),
-        (["stripe", "--running", "9" * 5000], "--concurrency expects a positive integer"),
-        (["stripe", "--starts=5"], "A rate needs both"),
-        (["stripe", "--starts=5", "--per=soon"], "'soon'"),
-        (["stripe", "--starts=5", "--per=0"], "must be longer than zero"),
+        (["stripe", "--concurrency=0"], "'stripe': concurrency"),
+        (["stripe", "--concurrency=1.5"], "'1.5'"),
+        (["stripe", "--concurrency="], "--concurrency expects a positive integer"),
+        (["stripe", "--concurrency", "9" * 5000], "--concurrency expects a positive integer"),
+        (["stripe", "--rate-limit=5"], "A rate needs both"),
+        (["stripe", "--rate-limit=5", "--rate-period=soon"], "'soon'"),
+        (["stripe", "--rate-limit=5", "--rate-period=0"], "must be longer than zero"),
         (
-            ["stripe", "--starts=5", "--per=99999999d"],
+            ["stripe", "--rate-limit=5", "--rate-period=99999999d"],
             "36525",
         ),
-        (["stripe", "--starts=5", "--per=0.0000001s"], "microseconds"),
-        (["stripe", "--running=none"], "a concurrency limit"),
-        ([" ", "--running=1"], "limit key"),
-        (["stripe", "--running=1", "--database=nowhere"], "'nowhere'"),
+        (["stripe", "--rate-limit=5", "--rate-period=0.0000001s"], "microseconds"),
+        (["stripe", "--concurrency=none"], "a concurrency limit"),
+        ([" ", "--concurrency=1"], "limit key"),
+        (["stripe", "--concurrency=1", "--database=nowhere"], "'nowhere'"),
     ],
     ids=str,
 )

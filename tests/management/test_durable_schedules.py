@@ -67,12 +67,6 @@ def test_the_list_shows_the_outcome_of_the_latest_finished_run():
     assert "Succeeded" in command("list")
 
 
-def test_unpause_is_an_alias_of_resume():
-    command("pause", "nightly")
-    command("unpause", "nightly")
-    assert Schedule.objects.get().paused_at is None
-
-
 def test_backfill_starts_only_occurrences_without_a_run():
     assert command("backfill", "nightly", "--since", "5d", "--dry-run").startswith("5 times")
     assert command("backfill", "nightly", "--since", "5d") == "5 started, 0 already existed\n"

@@ -48,6 +48,12 @@ def test_an_exported_name_keeps_the_path_under_which_it_is_stored(path, module):
     assert exported.__module__ == f"django_durable.{module}"
 
 
+def test_importing_the_package_does_not_import_its_models():
+    program = "import django_durable, sys; print('django_durable.models' in sys.modules)"
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
+    assert (done.stdout, done.stderr) == ("False\n", "")
+
+
 def test_an_unknown_name_is_not_imported_lazily():
     assert not hasattr(django_durable, "Handel")
 

@@ -15,7 +15,9 @@ import psycopg
 import pytest
 from psycopg import sql
 
+from example_project.database import database
 from tests.migrations.schema_dump import read_definitions
+from tests.releases.old_code import extract
 from tests.support.warm_start import WarmProcess
 
 SERVER = os.environ["DATABASE_URL"]
@@ -28,13 +30,12 @@ settings.configure(**{{**given, **{overrides!r}}})
 from django.core.management import execute_from_command_line
 execute_from_command_line(sys.argv)
 """
-UNSQUASHED = """
-from django.db import connection
-from django.db.migrations.executor import MigrationExecutor
-from django.db.migrations.loader import MigrationLoader
-executor = MigrationExecutor(connection)
-executor.loader = MigrationLoader(connection, replace_migrations=False)
-executor.migrate([("durable", "0001_initial")])
+RELEASE = """
+import sys
+from django.conf import settings
+settings.configure(INSTALLED_APPS=["django_durable"], DATABASES={{"default": {database!r}}}, SECRET_KEY="any")
+from django.core.management import execute_from_command_line
+execute_from_command_line(sys.argv)
 """
 _numbers = count()
 
@@ -80,6 +81,23 @@ class Scratch:
         )
         return done.returncode, done.stdout
 
+    def start_with_release(self, release: str, *command: str) -> subprocess.Popen[str]:
+        """Begin a management command with the code of a release, in a project that has only the package."""
+        return subprocess.Popen(
+            [sys.executable, "-c", RELEASE.format(database=database(self.url)), *command],
+            cwd=extract(release, compiled=False),
+            env={name: value for name, value in os.environ.items() if name != "DJANGO_SETTINGS_MODULE"},
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        )
+
+    def manage_with_release(self, release: str, *command: str) -> str:
+        with self.start_with_release(release, *command) as process:
+            output, _ = process.communicate()
+        assert process.returncode == 0, output
+        return output
+
     def read_schema(self) -> list[str]:
         with self.connect() as connection:
             return read_definitions(connection)
@@ -105,8 +123,8 @@ def empty() -> Iterator[Scratch]:
 
 @pytest.fixture
 def unsquashed(empty: Scratch) -> Scratch:
-    """A database that has only the first migration, and so can't use the squashed one."""
-    empty.manage("shell", "-c", UNSQUASHED)
+    """A database of the first release, which can't use the squashed migration."""
+    empty.manage_with_release("0.1.0", "migrate")
     return empty
 
 

@@ -118,13 +118,13 @@ def test_migrate_extends_the_existing_privileges_of_a_role_to_new_tables(migrate
             connection.execute(f"RESET ROLE; DROP OWNED BY {role}; DROP ROLE {role}")
 
 
-def test_an_upgrade_works_after_the_default_schema_and_default_privileges_have_changed(migrated):
+def test_an_upgrade_works_after_the_default_schema_and_default_privileges_have_changed(empty):
     """Since the installation, the owner has got a schema, and has taken new functions away from PUBLIC."""
-    migrated.manage("migrate", "durable", "0026")
-    with migrated.connect() as connection:
+    empty.manage_with_release("0.3.0", "migrate")
+    with empty.connect() as connection:
         connection.execute("CREATE SCHEMA AUTHORIZATION CURRENT_USER")
         connection.execute("ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC")
-        migrated.manage("migrate", "durable")
+        empty.manage("migrate", "durable")
         connection.execute("SELECT durable_enqueue('shop.mail', deduplication_id => 'digest')")
         connection.execute("SET ROLE pg_read_all_data")
         found = connection.execute("SELECT durable_server_id() > 0, durable_live_version('1', 'default')")
@@ -157,15 +157,3 @@ def test_times_are_stored_correctly_when_use_tz_is_false(empty):
         ).fetchall()
     assert instants[0][0]
     assert instants[1][1] == timedelta(seconds=60)
-
-
-def test_migrate_warns_about_a_live_worker_of_the_first_release(unsquashed):
-    unsquashed.manage("migrate", "durable", "0006")
-    with unsquashed.connect() as connection:
-        connection.execute(
-            "INSERT INTO durable_executor (id, hostname, pid, queues, started_at, heartbeat_at, lease_expires_at)"
-            " VALUES (gen_random_uuid(), 'web-1', 7, '[]', now(), now(), now() + interval '1 hour')"
-        )
-    output = unsquashed.manage("migrate", "durable")
-    assert "web-1:7" in output
-    assert "0.1.0" in output

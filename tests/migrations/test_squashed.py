@@ -15,7 +15,7 @@ class Migration(migrations.Migration):
 """
 RECORDING_TRANSACTIONS = """
 SELECT xmin::text FROM django_migrations WHERE app = 'durable' AND name ~ '^0001_initial|^0035'
-UNION SELECT xmin::text FROM pg_proc WHERE proname = 'durable_server_id'
+UNION SELECT xmin::text FROM pg_class WHERE relname = 'durable_claim_seq'
 """
 
 

@@ -256,17 +256,15 @@ def test_arguments_results_messages_and_events_survive_a_replay(value):
     drain()
     assert run.result_now == [value] * 3
     assert get_event(run, "given") == value
-    assert run.record.headers["min_format"] == 9
 
 
-def test_the_codecs_of_a_project_win_and_need_no_recent_worker(codec_registry, echo):
+def test_the_codecs_of_a_project_take_precedence(codec_registry, echo):
     register_codec("pydantic", BaseModel, dump=lambda key: key.number, load=lambda each: Key(number=each))
     register_codec("durable.paths", Path, dump=str, load=Path)
     value = [Key(number=1), Path("a"), '{"$":"durable.path"}', {"$": "durable.path"}]
     run = echo.enqueue(value)
     drain()
     assert run.result_now == value
-    assert "min_format" not in run.record.headers
 
 
 def test_a_secret_is_stored_if_it_has_a_codec(codec_registry):
@@ -313,5 +311,4 @@ def test_the_admin_can_edit_fields_but_not_add_classes(admin_client, echo, edite
     run = echo.enqueue(Reply(content=1))
     url = reverse("admin:durable_workflowstatus_again", args=[run.id])
     admin_client.post(url, {"arguments": json.dumps({"args": [edited], "kwargs": {}})})
-    formats = WorkflowStatus.objects.exclude(pk=run.id).values_list("headers__min_format", flat=True)
-    assert list(formats) == ([9] if is_accepted else [])
+    assert WorkflowStatus.objects.exclude(pk=run.id).count() == is_accepted

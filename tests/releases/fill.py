@@ -405,7 +405,6 @@ def fill_pydantic() -> None:
 
 def fill_kept_calls() -> None:
     """Async runs with calls after their failure: before a retry, at its start, and waiting within it."""
-    from django_durable.core.formats import KEPT_CALLS_FORMAT
     from django_durable.models import Queue
     from django_durable.testing import drain, freeze
     from tests.releases.stored_features import OUT_OF_ORDER
@@ -422,7 +421,6 @@ def fill_kept_calls() -> None:
         drain(QUEUE)
         runs["retried"].retry()
     assert [run.status for run in runs.values()] == ["ERROR", "ENQUEUED", "WAITING"]
-    assert all(run.record.headers["min_format"] >= KEPT_CALLS_FORMAT for run in runs.values())
 
 
 def fill_payouts() -> None:

@@ -29,7 +29,7 @@ COMMITS = {
     "0.10.0": "2203db3b",
     "0.11.0": "3a6acff1",
 }
-PREVIOUS = "0.10.0"
+PREVIOUS = "0.11.0"
 
 
 @cache

@@ -1,4 +1,4 @@
-"""Every released public name still exists, accepts the same arguments, and is used by a test."""
+"""Each public name of the previous release has a test, and is unchanged unless the changelog says so."""
 
 from __future__ import annotations
 
@@ -6,11 +6,13 @@ import ast
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
 from tests.meta.tree import ROOT
+from tests.releases.old_code import PREVIOUS
 from tests.releases.public_names import EXPORTING
 
 HERE = Path(__file__).parent
@@ -27,9 +29,9 @@ def now() -> dict[str, list[str]]:
     return parse(subprocess.check_output(command, cwd=ROOT, text=True))
 
 
-@pytest.fixture(params=sorted(HERE.glob("names-*.txt")), ids=lambda path: path.stem)
-def released(request) -> dict[str, list[str]]:
-    return parse(request.param.read_text())
+@pytest.fixture
+def released() -> dict[str, list[str]]:
+    return parse((HERE / f"names-{PREVIOUS}.txt").read_text())
 
 
 def takes(now: list[str], before: list[str]) -> bool:
@@ -45,9 +47,22 @@ def name_to_use(path: str, parameters: list[str]) -> str:
     return first if is_argument else last
 
 
-def test_every_released_public_name_exists_and_accepts_its_original_arguments(released, now):
-    installed = [path for path in released if "agents" in EXPORTING or not path.startswith("agents.")]
-    assert [path for path in installed if path not in now or not takes(now[path], released[path])] == []
+def list_breaks(released: dict[str, list[str]], now: dict[str, list[str]]) -> Iterator[str]:
+    """Yield each name or flag that is gone, and each function that can't be called as before."""
+    for path, parameters in released.items():
+        if path.startswith("agents.") and "agents" not in EXPORTING:
+            continue
+        flags = {name for name in parameters if name.startswith("-")}
+        if flags and path in now:
+            yield from flags - set(now[path])
+        elif path not in now or not takes(now[path], parameters):
+            yield path.rpartition(".")[2]
+
+
+def test_the_changelog_names_each_public_name_that_is_gone_or_takes_other_arguments(released, now):
+    entry = (ROOT / "docs/changelog.md").read_text().split("\n## ")[1]
+    named = set(re.findall(r"[\w-]+", " ".join(re.findall(r"`([^`]+)`", entry))))
+    assert set(list_breaks(released, now)) - named == set()
 
 
 def find_words(source: str) -> set[str]:

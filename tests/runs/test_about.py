@@ -168,7 +168,6 @@ def test_linked_instances_are_inherited_by_child_runs_forks_undos_and_failure_ha
     drain()
     control.fork(run)
     assert order.runs.count() == WorkflowStatus.objects.count() == 6
-    assert {each.headers["min_format"] for each in order.runs} == {4}
 
 
 def test_continue_as_new_with_another_instance_links_the_run_to_it(order, customer, drain):

@@ -136,11 +136,6 @@ def test_a_workflow_that_is_not_declared_in_this_project_can_be_paused_if_it_has
     assert control.unpause_workflows("elsewhere") == 1
 
 
-def test_the_pause_command_warns_about_workers_of_an_older_release(sync):
-    ExecutorFactory.create(hostname="outdated", format=5)
-    assert "outdated" in manage("durable_workflows", "pause", "shop.sync")
-
-
 def test_runs_of_a_paused_workflow_are_shown_as_paused_and_pass_the_health_check():
     job = workflow(name="shop.nap")(lambda: sleep(60))
     sleeping = job.enqueue()

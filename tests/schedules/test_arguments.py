@@ -1,4 +1,4 @@
-"""A schedule passes paths and pydantic models to its runs, and keeps older workers away from them."""
+"""A schedule passes paths and pydantic models to its runs."""
 
 from __future__ import annotations
 
@@ -50,7 +50,6 @@ def create_at_run_time(job, value):
 
 def assert_the_run_receives(value):
     run = WorkflowStatus.objects.get()
-    assert run.headers["min_format"] == 9
     drain()
     assert retrieve(run.id).result(timeout=1) == value
 

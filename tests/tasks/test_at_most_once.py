@@ -156,7 +156,7 @@ def test_a_task_whose_worker_is_lost_before_its_first_line_is_still_executed(enq
     from django_durable.tasks import execution
 
     crash, mark = Work(die), execution.mark_as_begun
-    monkeypatch.setattr(execution, "mark_as_begun", lambda min_format: crash() and mark(min_format))
+    monkeypatch.setattr(execution, "mark_as_begun", lambda: crash() and mark())
     work = Work()
     run = enqueue_as("once", work)
     drain()
@@ -321,8 +321,8 @@ def test_a_shutdown_between_the_mark_and_the_first_line_leaves_the_task_to_anoth
 
     mark, has_ended = execution.mark_as_begun, threading.Event()
 
-    def mark_slowly(min_format):
-        mark(min_format)
+    def mark_slowly():
+        mark()
         until(lambda: enclosing_workflow().stop.reason)
         has_ended.set()
 

@@ -12,7 +12,7 @@ import pytest
 from asgiref.sync import async_to_sync
 from django.utils import timezone
 
-from django_durable import agather, arecv, control, enqueue_by_name, gather, recv, retrieve, send, workflow
+from django_durable import agather, arecv, control, enqueue_by_name, gather, recv, send, workflow
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption, NotSerializable, PayloadTooLarge
 from django_durable.models import WorkflowStatus
 from django_durable.testing import assert_enqueued, drain, shift
@@ -56,11 +56,6 @@ def test_arguments_and_results_keep_their_types(jobs, name):
 def test_a_task_converts_ordered_dicts_and_bytes_to_json_types_as_django_does(jobs):
     result = finish(jobs.echo.enqueue(OrderedDict(pair=(1, CART), text=b"abc")))
     assert result.return_value == {"pair": [1, CART], "text": "abc"}
-
-
-def test_only_tasks_with_non_json_arguments_require_an_upgraded_worker(jobs):
-    plain, typed = (retrieve(jobs.echo.enqueue(value).id).record for value in ((1, 2), CART))
-    assert (plain.headers.get("min_format"), typed.headers["min_format"]) == (None, 4)
 
 
 def test_a_task_declared_with_djangos_own_decorator_rejects_non_json_arguments(jobs):

@@ -68,12 +68,11 @@ def test_a_task_rejects_the_countdown_option_and_a_non_datetime_run_after_option
         jobs.get_pid.using(run_after=delay)
 
 
-def test_the_run_of_an_isolated_task_stores_no_timeout_and_is_hidden_from_old_workers(jobs, configure):
+def test_the_run_of_an_isolated_task_stores_no_timeout(jobs, configure):
     configure(isolated=True, timeout=300, soft_timeout=270, max_memory=500)
     tasks = jobs.get_pid, jobs.get_pid.using(timeout=60), jobs.get_pid.using(isolated=False, timeout=30)
     runs = [WorkflowStatus.objects.get(pk=each.enqueue().id) for each in tasks]
-    stored = [(run.timeout, run.headers.get("min_format")) for run in runs]
-    assert stored == [(None, 3), (None, 3), (timedelta(seconds=30), None)]
+    assert [run.timeout for run in runs] == [None, None, timedelta(seconds=30)]
 
 
 @pytest.mark.parametrize(("defaults", "status"), [({"isolated": True}, "SUCCESSFUL"), ({}, "FAILED")])
@@ -89,9 +88,9 @@ def test_a_task_that_opts_out_of_isolation_does_not_inherit_the_isolation_timeou
     assert result.status == status
 
 
-def test_a_scheduled_isolated_task_is_hidden_from_old_workers_and_cannot_override_its_timeout(jobs):
+def test_a_scheduled_isolated_task_cannot_override_its_timeout(jobs):
     schedules.set("hourly", jobs.describe, cron="0 * * * *")
-    assert schedules.run_now("hourly").record.headers["min_format"] == 3
+    assert schedules.run_now("hourly").record.timeout is None
     with pytest.raises(InvalidOption, match="decorator"):
         schedules.set("quick", jobs.describe.using(timeout=5), cron="0 * * * *")
 

@@ -267,7 +267,6 @@ class TestReadsAndCommands:
         assert run.status == Status.DELAYED
         end_order("a")
         finish(run)
-        assert "min_format" not in run.record.headers  # Workers of the previous release can take it.
         assert list_warnings(caplog) == []
 
     def test_a_retry_finds_a_run_that_was_missing_and_misses_one_that_is_gone(self, enqueue_task):

@@ -88,8 +88,10 @@ def test_a_background_worker_accepts_the_queue_options_of_the_command(options):
     assert BackgroundWorker(**options).options.queues == ("mail",)
 
 
-def test_a_background_worker_accepts_positive_and_negated_command_flags():
-    options = BackgroundWorker(no_listen=True, no_maintenance=False, schedules=False, exclude="mail").options
+def test_a_background_worker_accepts_the_flags_of_the_command():
+    options = BackgroundWorker(
+        no_listen=True, no_maintenance=False, no_scheduler=True, exclude="mail"
+    ).options
     assert (options.listens, options.maintains, options.schedules) == (False, True, False)
     assert options.exclude == ("mail",)
 

@@ -391,7 +391,7 @@ def test_a_worker_that_lacks_the_code_of_an_undo_step_delays_the_undo_instead_of
 def test_the_undos_of_an_earlier_run_with_the_same_id_are_ignored(shop, execute):
     shop.buy.using(id="order").enqueue(1, "succeed")
     drain()
-    execute("DELETE FROM durable_step_output; DELETE FROM durable_workflow_status")  # as 0.2.0 does
+    execute("DELETE FROM durable_step_output; DELETE FROM durable_workflow_status")  # This leaves the undos.
     shop.buy.using(id="order").enqueue(7)
     drain()
     assert shop.log[2:] == [*BOUGHT, *UNDONE, "close ERROR"]

@@ -1,4 +1,3 @@
 -- Undo 0001_sequences.
 DROP SEQUENCE IF EXISTS durable_line_seq;
-DROP SEQUENCE IF EXISTS durable_arrival_seq;
 DROP SEQUENCE IF EXISTS durable_claim_seq

@@ -1,4 +1,3 @@
 -- Unbind the sequences that 0001_table_options bound, so that dropping the tables does not drop them.
 ALTER SEQUENCE durable_line_seq OWNED BY NONE;
-ALTER SEQUENCE durable_arrival_seq OWNED BY NONE;
 ALTER SEQUENCE durable_claim_seq OWNED BY NONE

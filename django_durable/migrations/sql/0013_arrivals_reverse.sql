@@ -1,2 +1,2 @@
--- For a reverse migration: give queued runs the arrival number that the older constraint requires.
-UPDATE durable_workflow_status SET arrival = nextval('durable_arrival_seq') WHERE line IS NOT NULL AND arrival IS NULL
+-- For a reverse migration: give only the queued runs an arrival number, as the older constraint requires.
+UPDATE durable_workflow_status SET arrival = line WHERE (arrival IS NULL) <> (line IS NULL)

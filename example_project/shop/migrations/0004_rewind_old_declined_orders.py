@@ -1,6 +1,6 @@
-"""Rewinds the declined orders that a demo of release 0.3.0 or earlier has left unfinished.
+"""Rewinds the unfinished runs of declined orders whose histories don't fit the code.
 
-Those releases declined an order with other steps, and no patch marker tells their histories from later ones.
+They have declined an order with other steps, and no patch marker tells their histories from the others.
 In your own app, use patch() when you change a workflow, so that you never have to edit a history.
 """
 
@@ -16,13 +16,13 @@ def rewind(apps, schema_editor):
         status__in=["DELAYED", "ENQUEUED", "PENDING", "WAITING"]
     )
 
-    # In 0.3.0, the failure handler didn't call order_exists. It is safe to repeat.
+    # A failure handler's history may lack the step order_exists. The handler is safe to repeat.
     for run_id in unfinished.filter(name="shop.close_order").values_list("pk", flat=True):
         history = rows("durable.StepOutput").filter(workflow_id=run_id)
         if history.filter(step=2, name="durable.result").exists():
             history.delete()
 
-    # Before 0.3.0, there were no undos, and fulfil declined an order itself.
+    # A run of fulfil without a failure handler has no undos, and declines an order itself.
     without_undos = unfinished.filter(name="shop.fulfil", pk__regex=r"^order-\d+$").exclude(
         headers__has_key="on_failure"
     )

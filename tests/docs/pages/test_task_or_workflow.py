@@ -72,6 +72,6 @@ def test_a_task_is_cancelled_through_its_handle(page):
     assert retrieve(result.id).status == Status.CANCELLED
 
 
-def test_a_retry_option_of_the_decorator_gets_a_warning_in_using(page):
-    with pytest.warns(DeprecationWarning, match="interval"):
+def test_a_retry_option_of_the_decorator_is_refused_by_using(page):
+    with pytest.raises(TypeError, match="interval"):
         page.index_product.using(interval=500)

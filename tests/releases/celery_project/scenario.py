@@ -10,7 +10,7 @@ from collections import Counter
 
 from django_durable import control
 from tests.meta.tree import ROOT
-from tests.system.worker_processes.workers import database_url
+from tests.support.workers import database_url
 
 
 def play(half, folder=ROOT, project="celery_project"):

@@ -64,6 +64,13 @@ def once(entry="once"):
     return book(entry)
 
 
+@workflow(name="mixed.chain")
+def chain():
+    note("first")
+    once("child")
+    book("last")
+
+
 @workflow(name="mixed.blocking")
 def blocking(price):
     releases = []

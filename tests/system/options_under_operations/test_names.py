@@ -33,11 +33,7 @@ WITHOUT_COLUMN = {
     ],
     "It calls the function of the same name, which has a column.": [
         *(f"durable_runs {verb}" for verb in ("cancel", "retry", "rewind", "fork", "delete")),
-        *(
-            f"durable_{noun} {verb}"
-            for noun in ("queues", "workflows")
-            for verb in ("pause", "resume", "unpause")
-        ),
+        *(f"durable_{noun} {verb}" for noun in ("queues", "workflows") for verb in ("pause", "resume")),
     ],
     "It calls schedules.set().": ["durable_schedules import-beat"],
     "It executes runs, as drain() does in every cell.": ["run_queues"],

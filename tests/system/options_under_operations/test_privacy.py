@@ -50,7 +50,7 @@ ARGUMENTS = {
     "durable_limits hold": [["key", "1h"]],
     **{f"durable_limits {verb}": [["key"]] for verb in ("clear", "lift")},
     "durable_prune": [["--older-than=0s"]],
-    **{f"durable_queues {verb}": [["default"]] for verb in ("pause", "resume", "unpause")},
+    **{f"durable_queues {verb}": [["default"]] for verb in ("pause", "resume")},
     "durable_replay": [[RUN], ["--unfinished"]],
     "durable_runs show": [[RUN]],
     "durable_runs rewind": [["--to-step=1", "paid", "decline"]],
@@ -61,11 +61,11 @@ ARGUMENTS = {
     "durable_schedules backfill": [["task", "--since=2d"]],
     **{
         f"durable_schedules {verb}": [["task"], ["workflow"]]
-        for verb in ("next", "run", "pause", "resume", "unpause", "delete")
+        for verb in ("next", "run", "pause", "resume", "delete")
     },
     **{
         f"durable_workflows {verb}": [["tests.system.options_under_operations.payloads.pay"]]
-        for verb in ("pause", "resume", "unpause")
+        for verb in ("pause", "resume")
     },
 }
 NOT_CALLED = {

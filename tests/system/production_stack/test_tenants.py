@@ -426,23 +426,6 @@ with schema_context("red"):
     assert run(shop, source, HOOK="shop.context.Tenant") == "red"
 
 
-def test_a_tenants_run_is_marked_so_that_workers_without_tenant_support_skip_it(shop):
-    source = """
-from django.db import transaction
-
-@workflow(about="note")
-def read_note(note):
-    pass
-
-with schema_context("red"), transaction.atomic():
-    note = Note.objects.first()
-    runs = [sync_child.enqueue(), read_note.enqueue(note), *read_note.enqueue_many([((note,), {})])]
-    report([each.record.headers.get("min_format") for each in runs])
-    transaction.set_rollback(True)
-"""
-    assert run(shop, source) == [6, 6, 6]
-
-
 def test_a_workflow_enqueued_without_a_tenant_can_work_in_each_tenants_schema_in_turn(shop):
     source = f"""
 from shop.workflows import report_on_all

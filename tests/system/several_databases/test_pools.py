@@ -81,7 +81,7 @@ def test_a_step_whose_thread_found_the_pool_empty_is_repeated_once_a_connection_
     def report():
         use_thread()
 
-    worker = BackgroundWorker(slots=1, maintains=False, listens=False)
+    worker = BackgroundWorker(slots=1, no_maintenance=True, no_listen=True)
     run = report.enqueue()
     worker.start()
     try:

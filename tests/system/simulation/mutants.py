@@ -22,7 +22,6 @@ from django_durable.workflows.calls import events
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.steps import batches, call, limits
 from django_durable.workflows.steps.attempts import StepCall
-from tests.meta.tree import PACKAGE, ROOT
 from tests.support.mutants import Break, in_every_statement, in_python, in_sql
 
 EXTRA_RECORD = """
@@ -53,14 +52,13 @@ def in_source(function: Any, old: str, new: str) -> Break:
 
 
 def in_triggers(name: str, old: str, new: str) -> Break:
-    """Change a script of the migrations."""
+    """Change the stored functions that have `name` in their names, and their triggers."""
 
     def break_it(monkeypatch: pytest.MonkeyPatch) -> None:
-        right = sql.load_schema
-        scripts = [path.stem for path in (ROOT / PACKAGE / "migrations/sql").glob(f"*_{name}_trigger*.sql")]
-        assert any(old in right(script) for script in scripts), f"{old!r} is not in {scripts}"
-        wrong = {script: right(script).replace(old, new) for script in scripts}
-        monkeypatch.setattr(sql, "load_schema", lambda script: wrong.get(script) or right(script))
+        right = sql.load_functions()
+        wrong = {each: text.replace(old, new) for each, text in right.items() if name in each}
+        assert right | wrong != right, f"{old!r} is not in {list(wrong)}"
+        monkeypatch.setattr(sql, "load_functions", lambda: right | wrong)
 
     return break_it
 
@@ -109,7 +107,7 @@ MUTANTS = {
     ),
     "restart-after-undo": Mutant(
         both(
-            in_triggers("follow_up", "NEW.completed_at IS NULL AND OLD.headers ? 'undo'", "false"),
+            in_triggers("keep_undone", "NEW.completed_at IS NULL AND OLD.headers ? 'undo'", "false"),
             in_python(refusals.RunFacts, "is_undone", False),
         ),
         "on top of its undo",

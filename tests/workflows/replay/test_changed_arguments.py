@@ -309,7 +309,7 @@ def test_the_new_id_of_an_imported_run_does_not_cause_a_warning_about_changed_ar
     assert not finish(retrieve("copy"))
 
 
-def test_an_export_omits_argument_hashes_so_that_older_releases_can_import_it():
+def test_an_export_omits_argument_hashes():
     run = begin(lambda: mail(1))
     (record,) = json.loads(run_command("durable_runs", "export", run.id))["steps"]
     assert "digest" not in record

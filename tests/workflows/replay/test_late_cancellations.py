@@ -202,7 +202,6 @@ def test_a_step_whose_callbacks_were_cut_off_returns_after_the_results_that_over
     worker.start(run)
     worker.await_ends(1)
     assert seen == [["overtook"]]
-    assert run.record.headers["min_format"] == 7
     recover_all()
     drain()
     send(run, None)

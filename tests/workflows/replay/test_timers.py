@@ -257,12 +257,11 @@ class TestRecords:
         drain()
         assert run.status == Status.SUCCESS
         assert not find_timers(run).exists()
-        assert "min_format" not in run.record.headers
 
-    def test_a_timer_record_keeps_older_workers_from_the_run_and_is_not_listed_as_a_step(self):
+    def test_a_timer_record_is_not_listed_as_a_step(self):
         run = enqueue_with_a_replay(sleep_first, first=0.001, later=0.001)
         drain()
-        assert run.record.headers["min_format"] == 7
+        assert find_timers(run).exists()
         assert [(each.number, each.name) for each in run.steps()] == [(1, do.name)]
 
     def test_a_timer_that_is_recorded_between_two_attempts_keeps_the_idempotency_key(self):

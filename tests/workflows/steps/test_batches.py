@@ -32,7 +32,7 @@ from django_durable import (
 )
 from django_durable.database import querysets
 from django_durable.exceptions import InvalidOption, OutsideWorkflow, UnexpectedStep
-from django_durable.models import Limit, StepOutput, WorkflowStatus
+from django_durable.models import Limit, StepOutput
 from django_durable.testing import assert_survives, crash_at, drain, eager, fail_step, shift
 from django_durable.workflows.steps import batches
 from tests.support.crashes import die
@@ -102,7 +102,6 @@ def test_in_batches_processes_each_row_once_in_primary_key_order(rows, is_async)
     assert seen == [rows[:3], rows[3:6], rows[6:9], rows[9:]]
     assert amounts() == [1] * 10
     assert StepOutput.objects.filter(workflow_id=run.id).count() == 2
-    assert WorkflowStatus.objects.get(pk=run.id).headers["min_format"] == 3
 
 
 @pytest.mark.parametrize("queryset", [Ledger.objects.none(), Ledger.objects.filter(amount=7)], ids="ab")

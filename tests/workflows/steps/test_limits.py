@@ -350,15 +350,15 @@ def test_a_rate_limited_step_outside_a_workflow_blocks_until_it_may_start():
         call()
 
 
-def test_a_rate_limited_run_shows_why_it_is_waiting_and_is_hidden_from_old_workers(charge, admin_client):
+def test_a_rate_limited_run_shows_why_it_is_waiting(charge, admin_client):
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
-    first, second = charge.enqueue(1), charge.enqueue(2)
+    charge.enqueue(1)
+    second = charge.enqueue(2)
     drain()
     (reason,) = [reason for reason in control.why_waiting(second.id) if not reason.needs_you]
     assert (reason.cause, reason.limit_key, reason.until) == ("rate_full", "stripe", second.record.wake_at)
     page = admin_client.get(f"/admin/durable/workflowstatus/{second.id}/change/").content.decode()
     assert "1 per hour" in page
-    assert [run.record.headers.get("min_format") for run in (first, second)] == [None, 3]
 
 
 @pytest.mark.parametrize(

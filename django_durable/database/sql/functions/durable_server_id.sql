@@ -11,4 +11,6 @@ BEGIN
     RETURN 1;
 END
 $$;
-GRANT EXECUTE ON FUNCTION durable_server_id() TO PUBLIC
+
+-- Default privileges may withhold this. The function has only its caller's privileges.
+GRANT EXECUTE ON FUNCTION durable_server_id() TO PUBLIC;

@@ -1,7 +1,8 @@
--- Make durable_enqueue and durable_send find a run by its primary key, whatever the statistics say.
-SELECT set_config('search_path', relnamespace::regnamespace::text, true)
-FROM pg_class WHERE oid = 'durable_workflow_status'::regclass;
-ALTER FUNCTION durable_enqueue SET enable_seqscan = off SET jit = off;
+-- Send a message in the caller's transaction, for a project's triggers and for programs in other languages.
+--
+-- Only a repeated idempotency key is ignored, and not a collision of primary keys. Naming the key in ON CONFLICT would
+-- require the SELECT privilege, which senders may lack. So a second insert finds out what the conflict was. The first
+-- spares all other messages a subtransaction.
 CREATE OR REPLACE FUNCTION durable_send(
     workflow_id text, message json, topic text DEFAULT '', idempotency_key text DEFAULT NULL
 ) RETURNS boolean
@@ -9,6 +10,7 @@ LANGUAGE plpgsql SET search_path FROM CURRENT SET enable_seqscan = off SET jit =
 #variable_conflict use_column
 DECLARE
     sent boolean;
+    violated text;
 BEGIN
     PERFORM FROM durable_workflow_status AS w WHERE w.id = $1 FOR KEY SHARE;
     IF NOT FOUND THEN
@@ -24,13 +26,24 @@ BEGIN
     VALUES ($1, coalesce($3, ''), $2::text, 'json', $4, clock_timestamp())
     ON CONFLICT DO NOTHING;
     sent := FOUND;
+    IF NOT sent THEN
+        BEGIN
+            INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
+            VALUES ($1, coalesce($3, ''), $2::text, 'json', $4, clock_timestamp());
+            sent := true;
+        EXCEPTION WHEN unique_violation THEN
+            GET STACKED DIAGNOSTICS violated = CONSTRAINT_NAME;
+            IF violated <> 'durable_message_once' THEN
+                RAISE;
+            END IF;
+        END;
+    END IF;
     UPDATE durable_workflow_status AS w
     SET wake_at = clock_timestamp(), updated_at = clock_timestamp()
     WHERE sent AND w.id = $1 AND w.status || '' = 'WAITING' AND w.wait_topic IN ('message ' || coalesce($3, ''), 'any');
     IF FOUND THEN
         PERFORM pg_notify('durable_line', 'runs and timers');
-        PERFORM pg_notify('durable_line', '');
     END IF;
     RETURN sent;
 END
-$$
+$$;

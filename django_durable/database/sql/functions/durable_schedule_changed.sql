@@ -1,8 +1,9 @@
--- Create the trigger that restarts a schedule when its timing changes, whether in the admin, by update() or in psql.
--- It replaces 0010_schedule_trigger.
+-- Restart a schedule when its timing changes, whether in the admin, by update() or in psql.
+--
 -- Workers find due schedules by `next_at`, and compute a cleared one from `starts_after`, so no occurrence is lost if
 -- they come late. Any edit also clears `problem`, because the edit may have fixed it.
-CREATE OR REPLACE FUNCTION durable_schedule_changed() RETURNS trigger LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION durable_schedule_changed() RETURNS trigger
+LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
     IF NEW.problem = OLD.problem THEN
         NEW.problem := NULL;
@@ -15,5 +16,6 @@ BEGIN
     RETURN NEW;
 END
 $$;
-CREATE TRIGGER durable_schedule_changed BEFORE UPDATE ON durable_schedule
-FOR EACH ROW EXECUTE FUNCTION durable_schedule_changed()
+
+CREATE OR REPLACE TRIGGER durable_schedule_changed BEFORE UPDATE ON durable_schedule
+FOR EACH ROW EXECUTE FUNCTION durable_schedule_changed();

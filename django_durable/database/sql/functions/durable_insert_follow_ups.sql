@@ -1,19 +1,12 @@
--- Replace the function that inserts the follow-ups of a run. 0024_follow_up_triggers explains it.
+-- When a run ends badly, insert the runs that its headers `undo` and `on_failure` describe. This is a trigger because a
+-- run can end in any process. It watches `completed_at`, so that claims and other updates skip it.
+--
+-- Each follow-up starts when the one before it has stopped. They have no parent, so a cancel does not cascade to them. A
+-- quarantined run may be resumed, so it is not undone. A stored fork may have the header `undo` of its original, which is
+-- why that header names its run. The code that ends the run notifies the workers, after its commit.
 --
 -- A follow-up runs on its run's app version while that has a worker for the queue, and otherwise on the latest version.
 -- Its header `preferred_version` lets maintenance/versions.py move it when workers come and go.
-SELECT set_config('search_path', relnamespace::regnamespace::text, true)
-FROM pg_class WHERE oid = 'durable_workflow_status'::regclass;
-CREATE OR REPLACE FUNCTION durable_live_version(version text, queue text) RETURNS text
-LANGUAGE sql STABLE STRICT SET search_path FROM CURRENT AS $$
-    SELECT e.app_version
-    FROM durable_executor AS e
-    WHERE e.app_version = version AND e.is_worker AND e.lease_expires_at > statement_timestamp()
-        AND (e.queues = '[]' OR e.queues ? queue) AND NOT e.excluded_queues ? queue
-    LIMIT 1
-$$;
--- Default privileges may withhold this. The function has only its caller's privileges.
-GRANT EXECUTE ON FUNCTION durable_live_version(text, text) TO PUBLIC;
 CREATE OR REPLACE FUNCTION durable_insert_follow_ups() RETURNS trigger
 LANGUAGE plpgsql SET search_path FROM CURRENT SET enable_seqscan = off SET jit = off AS $$
 DECLARE
@@ -38,8 +31,9 @@ BEGIN
         CONTINUE WHEN planned ->> 'name' IS NULL;
         new_id := gen_random_uuid();
         new_headers := context || coalesce(planned -> 'headers', '{}') || durable_turn_after(previous)
-            || jsonb_build_object('follows', NEW.id, 'min_format', NEW.headers -> 'min_format')
-            || jsonb_strip_nulls(jsonb_build_object('preferred_version', NEW.app_version));
+            || jsonb_strip_nulls(jsonb_build_object(
+                'follows', NEW.id, 'preferred_version', NEW.app_version, 'min_format', NEW.headers -> 'min_format'
+            ));
         place := nextval('durable_line_seq');
         INSERT INTO durable_workflow_status (
             id, name, input, serialization, headers, attributes, status, seq, line, group_line, enqueued_xid,
@@ -66,4 +60,15 @@ BEGIN
     END IF;
     RETURN NULL;
 END
-$$
+$$;
+
+-- Triggers fire in the order of their names, and this one updates its own row. A trigger that came after it, such as
+-- that of pg_repack, would see that update first, and then take the older row for the newest.
+CREATE OR REPLACE TRIGGER zz_durable_insert_follow_ups AFTER UPDATE OF completed_at ON durable_workflow_status
+FOR EACH ROW WHEN (
+    NEW.headers ?| '{undo,on_failure}' AND NEW.completed_at IS NOT NULL AND NEW.status NOT IN ('SUCCESS', OLD.status)
+)
+EXECUTE FUNCTION durable_insert_follow_ups();
+
+-- A database may have the trigger without that prefix.
+DROP TRIGGER IF EXISTS durable_insert_follow_ups ON durable_workflow_status;

@@ -1,6 +1,9 @@
--- Replace the function that keeps durable_turn up to date. 0023_turn_triggers explains it.
-SELECT set_config('search_path', relnamespace::regnamespace::text, true)
-FROM pg_class WHERE oid = 'durable_workflow_status'::regclass;
+-- Keep durable_turn up to date, so that runs take turns. See docs/adr/0011-turns.md.
+--
+-- A run with the header `turn` has a place in that table until it has stopped: it has ended and no worker executes its
+-- body, or it was deleted. The run cannot enter the queue while that place is 'waiting'. These triggers apply to every
+-- statement that changes a run, and never touch another run's rows.
+-- Sequential scans are disabled because a session keeps its plans, and the table is usually empty when they are made.
 CREATE OR REPLACE FUNCTION durable_track_turn() RETURNS trigger
 LANGUAGE plpgsql SET search_path FROM CURRENT SET enable_seqscan = off SET jit = off AS $$
 DECLARE
@@ -33,12 +36,23 @@ BEGIN
         UPDATE durable_turn SET change_seq = nextval('durable_line_seq')
         WHERE workflow_id = NEW.id AND state || '' = 'waiting';
         IF FOUND THEN
-            SELECT 'DELAYED', timestamptz '9800-01-01 00:00Z', NULL, NULL, NULL, NULL
-            INTO NEW.status, NEW.delay_until, NEW.line, NEW.group_line, NEW.enqueued_xid, NEW.arrival;
+            SELECT 'DELAYED', timestamptz '9800-01-01 00:00Z', NULL, NULL, NULL
+            INTO NEW.status, NEW.delay_until, NEW.line, NEW.group_line, NEW.enqueued_xid;
         END IF;
     ELSIF TG_OP = 'UPDATE' AND NEW.status = 'PENDING' AND starts_with(NEW.headers ->> 'turn', 'deduplication ') THEN
         NEW.deduplication_id := NULL;
     END IF;
     RETURN NEW;
 END
-$$
+$$;
+
+-- Not BEFORE, which would also fire for the rows that ON CONFLICT skips.
+CREATE OR REPLACE TRIGGER durable_turn_on_insert AFTER INSERT ON durable_workflow_status
+FOR EACH ROW WHEN (NEW.headers ? 'turn') EXECUTE FUNCTION durable_track_turn();
+
+-- Triggers fire in the order of their names, so this one sees only the claims that durable_check_format has allowed.
+CREATE OR REPLACE TRIGGER durable_turn_on_update BEFORE UPDATE OF status, executor_id, headers ON durable_workflow_status
+FOR EACH ROW WHEN (NEW.headers ? 'turn') EXECUTE FUNCTION durable_track_turn();
+
+CREATE OR REPLACE TRIGGER durable_turn_on_delete AFTER DELETE ON durable_workflow_status
+FOR EACH ROW WHEN (OLD.headers ? 'turn') EXECUTE FUNCTION durable_track_turn();

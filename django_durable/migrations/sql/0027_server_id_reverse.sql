@@ -1,2 +1,0 @@
--- Undo 0027_server_id.
-DROP FUNCTION durable_server_id()

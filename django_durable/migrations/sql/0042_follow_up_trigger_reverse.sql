@@ -1,3 +1,0 @@
--- Undo 0042_follow_up_trigger.
-DROP TRIGGER durable_insert_follow_ups ON durable_workflow_status;
-ALTER TRIGGER zz_durable_insert_follow_ups ON durable_workflow_status RENAME TO durable_insert_follow_ups

@@ -1,0 +1,2 @@
+-- Drop a function and its triggers.
+DROP FUNCTION IF EXISTS {function} CASCADE
