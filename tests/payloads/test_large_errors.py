@@ -160,7 +160,7 @@ def import_in_a_workflow():
 
 with override_settings(TASKS=TASKS):
 
-    @task(max_attempts=2, backoff=lambda error, result: 0)
+    @task(max_attempts=2, backoff=lambda attempt, error: 0)
     def import_in_a_task():
         raise ValueError("duplicate", build_tangle())
 

@@ -14,7 +14,7 @@ from django_durable.exceptions import WorkflowIDInUse
 from django_durable.tasks import task
 from tests.tasks.delivery import deliver, done
 
-RETRIED = {"max_attempts": 3, "backoff": lambda error, result: 0, "takes_context": True}
+RETRIED = {"max_attempts": 3, "backoff": lambda attempt, error: 0, "takes_context": True}
 
 clock = count()  # stands in for a timestamp
 
@@ -114,7 +114,7 @@ def bill(account, times=1):
     pass
 
 
-@task(max_attempts=2, backoff=lambda error, result: 0)
+@task(max_attempts=2, backoff=lambda attempt, error: 0)
 def end(how):
     done.append(how)
     if how == "raise":

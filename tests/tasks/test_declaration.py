@@ -192,7 +192,7 @@ def test_raising_retry_uses_an_attempt_and_ignores_the_retry_on_option(jobs, aft
     assert [error.exception_class for error in result.errors] == [jobs.Retry] * 2
 
 
-def test_a_backoff_function_can_take_the_attempt_and_the_error(jobs):
+def test_a_backoff_function_gets_the_attempt_and_the_error_whatever_it_calls_them(jobs):
     result = jobs.back_off_like_a_step.enqueue()
     for delay in (100, 200):
         drain()
@@ -201,10 +201,12 @@ def test_a_backoff_function_can_take_the_attempt_and_the_error(jobs):
     assert finish(result).status == "FAILED"
 
 
-def test_a_backoff_function_that_raises_ends_the_retries(jobs):
-    (error,) = finish(jobs.fail_to_back_off.enqueue()).errors
-    assert error.exception_class is ConnectionError
-    assert "ZeroDivisionError" in error.traceback
+def test_a_task_is_retried_after_the_default_delay_if_its_backoff_function_raises(jobs):
+    result = jobs.fail_to_back_off.enqueue()
+    drain()
+    shift(1)
+    assert [error.exception_class for error in finish(result).errors] == [ConnectionError] * 2
+    assert "backoff raised ZeroDivisionError" in result.errors[0].traceback
 
 
 def test_a_retry_interval_cannot_exceed_the_max_interval_in_settings(jobs, settings):

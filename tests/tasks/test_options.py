@@ -87,7 +87,7 @@ def test_a_task_that_takes_longer_than_its_timeout_fails_with_a_warning(jobs, ca
     ] == ["WARNING"]
 
 
-def test_a_backoff_function_sets_the_retry_delays_of_a_task_and_can_end_its_retries(jobs):
+def test_a_backoff_function_sets_the_retry_delays_of_a_task(jobs):
     result = jobs.fail.enqueue()
     drain()
     for hours in (1, 2):
@@ -97,7 +97,7 @@ def test_a_backoff_function_sets_the_retry_delays_of_a_task_and_can_end_its_retr
         assert drain() == 1
     result.refresh()
     assert (result.status, result.attempts, len(result.errors)) == ("FAILED", 3, 3)
-    assert jobs.calls == [("LookupError", 1), ("LookupError", 2), ("LookupError", 3)]
+    assert jobs.calls == [("LookupError", 1), ("LookupError", 2)]
 
 
 def test_an_option_that_the_backend_does_not_support_raises_an_error_naming_the_backend(settings):
@@ -141,6 +141,9 @@ def test_a_replayed_workflow_does_not_enqueue_its_tasks_again(jobs):
         ({"timeout": "soon"}, "timeout must be a timedelta"),
         ({"expires_in": -1}, "expires_in must"),
         ({"backoff": "often"}, "backoff"),
+        ({"backoff": lambda exception, task_result: 1}, r"receives \(attempt, error\).* use retry_on"),
+        ({"backoff": lambda exc, _: 1}, r"receives \(attempt, error\)"),
+        ({"backoff": lambda _, result: 1}, r"receives \(attempt, error\)"),
     ],
 )
 def test_the_task_decorator_rejects_invalid_options(jobs, options, told):
@@ -155,6 +158,14 @@ def test_the_system_check_reports_an_unknown_backend_option_with_a_hint(settings
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
     [problem] = contract.task_backends["default"].check()
     assert (problem.id, problem.hint[: len(hint)]) == ("durable.E021", hint)
+
+
+def test_the_system_check_reports_a_default_backoff_function_that_expects_a_task_result(settings):
+    options = {"backoff": lambda exception, task_result: 1}
+    settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
+    [problem] = contract.task_backends["default"].check()
+    assert problem.id == "durable.E021"
+    assert "receives (attempt, error)" in problem.msg
 
 
 @pytest.mark.parametrize("value", [0, [3]])

@@ -83,11 +83,11 @@ def ask_for_a_retry(after, in_step):
     raise Retry(after=after)
 
 
-@task(max_attempts=3, backoff=lambda attempt, error: attempt * error.args[0])
+@task(max_attempts=3, backoff=lambda n, error: n * error.args[0])
 def back_off_like_a_step():
     raise ConnectionError(100)
 
 
-@task(max_attempts=2, backoff=lambda error, result: 1 / 0)
+@task(max_attempts=2, backoff=lambda attempt, error: 1 / 0)
 def fail_to_back_off():
     raise ConnectionError

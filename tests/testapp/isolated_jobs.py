@@ -22,7 +22,7 @@ from tests.testapp.models import Ledger, Probe
 
 calls = []
 loops = set()
-RETRIED = {"max_attempts": 2, "backoff": lambda error, result: 0}
+RETRIED = {"max_attempts": 2, "backoff": lambda attempt, error: 0}
 
 
 @receiver(process_started)

@@ -88,13 +88,12 @@ def wait_too_long() -> None:
     sleep(timedelta(hours=2))
 
 
-def _longer_each_time(error: BaseException, result: Any) -> float | None:
-    """Two further attempts, an hour and two hours later."""
-    calls.append((type(error).__name__, result.attempts))
-    return 3600.0 * result.attempts if result.attempts < 3 else None
+def _longer_each_time(failures: int, error: BaseException) -> float:
+    calls.append((type(error).__name__, failures))
+    return 3600.0 * failures
 
 
-@task(max_attempts=10, backoff=_longer_each_time)
+@task(max_attempts=3, backoff=_longer_each_time, max_interval=timedelta(hours=2))
 def fail() -> None:
     raise LookupError("it always fails")
 
