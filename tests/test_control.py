@@ -438,6 +438,13 @@ def test_list_workflows_returns_the_runs_that_match_each_filter(drain, three_ste
     assert made.record.id == "needle"
 
 
+def test_list_workflows_filters_by_has_parent(three_steps, drain):
+    parent = workflow(name="parent")(lambda: three_steps.enqueue().id).enqueue()
+    drain()
+    assert [row.id for row in control.list_workflows(has_parent=True)] == [parent.result()]
+    assert [row.id for row in control.list_workflows(has_parent=False)] == [parent.id]
+
+
 def test_list_workflows_filters_by_is_fork_and_is_debounced(three_steps):
     made = three_steps.using(id="made").enqueue()
     copy = made.fork(new_id="copy")

@@ -339,6 +339,19 @@ def test_on_duplicate_follow_merges_into_a_queued_run_and_waits_behind_a_running
     claim_only(follower)
 
 
+def test_a_run_that_follows_another_receives_the_messages_sent_while_it_waited_for_its_turn():
+    collect = workflow(name="test.collect")(lambda: recv()).using(deduplication_id="d", on_duplicate="follow")
+    first = collect.enqueue()
+    drain()
+    second = collect.enqueue()
+    send(second, "early")
+    drain()
+    assert second.status == Status.DELAYED
+    send(first, "late")
+    drain()
+    assert (first.result(), second.result()) == ("late", "early")
+
+
 def test_on_duplicate_follow_reserves_the_deduplication_id_until_the_run_ends():
     first = follow.enqueue()
     running = claim_only(first)

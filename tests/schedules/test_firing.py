@@ -112,6 +112,14 @@ def test_updating_a_schedule_keeps_the_options_and_arguments_that_are_not_given(
     assert "ops" in row.input
 
 
+def test_updating_a_schedules_time_zone_moves_its_times_and_keeps_its_catch_up_option(report):
+    schedules.set("nightly", report, cron="0 19 * * *", timezone="America/New_York")
+    schedules.set("nightly", catch_up="all")
+    schedules.set("nightly", timezone="Asia/Tokyo")
+    (due_at,) = schedules.next_times("nightly", 1)
+    assert (f"{due_at:%H:%M%z}", Schedule.objects.get().catch_up) == ("19:00+0900", "all")
+
+
 def test_updating_a_schedules_args_keeps_its_kwargs_and_vice_versa(drain):
     report = workflow(name="test.team_report", schedulable=True)(lambda team="all", days=1: [team, days])
     schedules.set("weekly", report, every=60, args=["ops"])
@@ -267,6 +275,13 @@ def test_running_a_schedule_manually_raises_with_the_id_of_an_unfinished_duplica
         schedules.run_now("nightly")
     first.cancel()
     assert schedules.run_now("nightly").status == "ENQUEUED"
+
+
+def test_a_declared_schedule_of_a_workflow_has_the_deduplication_id_from_using(report):
+    schedule(every=300)(report.using(deduplication_id="report"))
+    schedules.run_now("shop.report")
+    with pytest.raises(Deduplicated):
+        schedules.run_now("shop.report")
 
 
 def test_declared_schedules_are_synced_with_the_code(report):

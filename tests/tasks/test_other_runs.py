@@ -38,6 +38,7 @@ from django_durable.exceptions import (
     ResultTimeout,
     Snooze,
     UnexpectedStep,
+    WorkflowFailed,
     WorkflowNotFound,
 )
 from django_durable.health.invariants import violations
@@ -334,6 +335,33 @@ class TestReadsAndCommands:
 
         finish(enqueue_task(body))
         assert list_warnings(caplog) == []
+
+
+class TestResults:
+    @pytest.mark.parametrize(("error", "raised"), [(KeyError, KeyError), (Fail, WorkflowFailed)])
+    def test_a_task_can_catch_the_error_of_a_failed_task(self, enqueue_task, error, raised):
+        def fail(attempt):
+            raise error("unknown email")
+
+        def report(attempt):
+            with pytest.raises(raised) as caught:
+                failed.result(timeout=0)
+            return str(caught.value)
+
+        failed = enqueue_task(fail)
+        retry(3)
+        assert "unknown email" in finish(enqueue_task(report))
+
+    def test_a_task_can_catch_the_timeout_for_an_unfinished_run(self, enqueue_task):
+        def report(attempt):
+            try:
+                return retrieve("a").result(timeout=0)
+            except ResultTimeout:
+                return "unfinished"
+
+        run = enqueue_task(report)
+        drain()
+        assert run.result(timeout=0) == "unfinished"
 
 
 class TestOtherCalls:

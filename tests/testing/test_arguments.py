@@ -7,7 +7,7 @@ import pytest
 from django_durable import Status, sleep, step_context, workflow
 from django_durable.exceptions import InvalidOption, OutsideWorkflow
 from django_durable.models import WorkflowStatus
-from django_durable.testing import assert_enqueued, drain, shift
+from django_durable.testing import assert_enqueued, assert_not_enqueued, drain, shift
 
 pytestmark = pytest.mark.django_db
 
@@ -59,6 +59,20 @@ def test_assert_enqueued_raises_assertion_error_for_an_unregistered_workflow_nam
     WorkflowStatus.objects.all().delete()
     with pytest.raises(AssertionError, match="none"):
         assert_enqueued("testing.elsewhere", 1)
+
+
+def test_the_enqueue_assertions_find_the_runs_of_a_task(settings):
+    pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.testapp.jobs import add
+
+    assert_not_enqueued(add)
+    result = add.enqueue(7)
+    assert assert_enqueued(add, 7).id == result.id
+    with pytest.raises(AssertionError, match="No run"):
+        assert_enqueued(add, 8)
+    with pytest.raises(AssertionError, match="are enqueued"):
+        assert_not_enqueued(add)
 
 
 def test_shift_and_sleep_refuse_none_as_a_duration(pack):

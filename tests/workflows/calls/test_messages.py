@@ -8,7 +8,7 @@ from asgiref.sync import async_to_sync
 from django_durable import arecv, asend, control, recv, send, send_many, step, workflow
 from django_durable.core.states import ACTIVE, Status
 from django_durable.models import StepOutput
-from django_durable.testing import drain
+from django_durable.testing import crash_at, drain
 from tests.factories import WorkflowFactory
 
 pytestmark = pytest.mark.django_db
@@ -63,6 +63,20 @@ def test_a_repeated_message_gets_the_answer_for_the_runs_current_status(receiver
     assert [send(receiver, "yes", "approval", idempotency_key="a") for _ in range(2)] == [True, True]
     drain()
     assert send(receiver, "yes", "approval", idempotency_key="a") is False
+
+
+def test_a_step_that_is_repeated_after_a_crash_sends_one_message_with_its_idempotency_key():
+    @step
+    def post(run, *, idempotency_key=""):
+        send(run, "yes", idempotency_key=idempotency_key)
+
+    receiver = workflow(name="test.receiver")(lambda: [recv(), recv(), recv()]).enqueue()
+    workflow(name="test.sender")(lambda: [post(receiver.id), post(receiver.id)]).enqueue()
+    with crash_at(post, when="after"):
+        drain(raise_errors=True)
+    send(receiver, "last")
+    drain()
+    assert receiver.result() == ["yes", "yes", "last"]
 
 
 def test_a_late_message_is_received_if_the_run_is_resumed(receiver):
