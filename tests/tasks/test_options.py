@@ -197,6 +197,13 @@ def test_a_queue_in_the_durable_setting_need_not_be_listed_in_the_tasks_setting(
         jobs.add.using(queue_name="reports")
 
 
+def test_a_patch_of_enqueue_does_not_affect_the_task_that_using_returns(jobs):
+    with mock.patch("tests.testapp.jobs.add.enqueue") as enqueue:
+        result = jobs.add.using(priority=1).enqueue(1)
+    enqueue.assert_not_called()
+    assert WorkflowStatus.objects.get().id == result.id
+
+
 def test_the_methods_of_a_task_can_be_patched_but_its_options_cannot(jobs):
     with mock.patch("tests.testapp.jobs.add.enqueue") as enqueue:
         jobs.add.enqueue(1)
