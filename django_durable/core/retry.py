@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import timedelta
@@ -20,6 +21,12 @@ MAX_ATTEMPTS = 1_000_000
 # This is small enough that adding it to any of a run's timestamps gives a value that can be stored.
 LONGEST_INTERVAL = 365 * 24 * 3600.0
 FACTOR = 2.0
+BAD_BACKOFF = (
+    "The backoff function %s %s, so the default delay is used. It has to take (attempt, error), and return "
+    "seconds or a timedelta."
+)
+
+logger = logging.getLogger("django_durable")
 
 
 class Retry(Exception):
@@ -147,17 +154,20 @@ class RetryPolicy:
         try:
             seconds = self.backoff(attempt, error)  # type: ignore[operator]
         except Exception as failure:
-            _add_note(
-                error, f"retried after the default delay, because backoff raised {type(failure).__name__}"
-            )
+            self._report_backoff(f"raised {type(failure).__name__}", error)
             return None
         if isinstance(seconds, timedelta):
             seconds = seconds.total_seconds()
         if not is_number(seconds) or seconds < 0:
-            _add_note(error, "retried after the default delay, because backoff did not return a duration")
+            self._report_backoff("did not return a duration", error)
             return None
         # Apply min() first, because an int may be too large to convert to a float.
         return float(min(seconds, self.max_interval))
+
+    def _report_backoff(self, fault: str, error: BaseException | None) -> None:
+        name = getattr(self.backoff, "__qualname__", type(self.backoff).__name__)
+        logger.error(BAD_BACKOFF, name, fault, extra={"event": "backoff_failed"})
+        _add_note(error, f"retried after the default delay, because backoff {fault}")
 
     def _exponential_delay(self, attempt: int, factor: float) -> float:
         try:

@@ -201,12 +201,15 @@ def test_a_backoff_function_gets_the_attempt_and_the_error_whatever_it_calls_the
     assert finish(result).status == "FAILED"
 
 
-def test_a_task_is_retried_after_the_default_delay_if_its_backoff_function_raises(jobs):
+def test_a_task_is_retried_after_the_default_delay_if_its_backoff_function_raises(jobs, caplog):
     result = jobs.fail_to_back_off.enqueue()
     drain()
     shift(1)
     assert [error.exception_class for error in finish(result).errors] == [ConnectionError] * 2
     assert "backoff raised ZeroDivisionError" in result.errors[0].traceback
+    (record,) = [each for each in caplog.records if vars(each).get("event") == "backoff_failed"]
+    assert record.levelname == "ERROR"
+    assert "has to take (attempt, error)" in record.getMessage()
 
 
 def test_a_retry_interval_cannot_exceed_the_max_interval_in_settings(jobs, settings):
