@@ -16,7 +16,7 @@ from django_durable.registry import workflows
 from django_durable.worker.services import base
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.maintenance import Prune
-from django_durable.worker.services.monitors import ReportOldWorkers, ReportUnservedQueues
+from django_durable.worker.services.monitors import ReportUnservedQueues
 from tests.support.counting import WAYS, count_by
 from tests.system.simulation import model
 from tests.system.simulation.features.deploys import DeployedWorkflows
@@ -53,7 +53,7 @@ class Simulator:
         )
         workflows._declared = DeployedWorkflows(workflows._declared)
         # These take time, and change nothing in so short a life.
-        for job in (Prune, ReportOldWorkers, ReportUnservedQueues):
+        for job in (Prune, ReportUnservedQueues):
             job.tick = lambda self: math.inf
         model.prepare(server.control)
         self._logger = logging.getLogger("django_durable")
