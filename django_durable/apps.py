@@ -12,11 +12,18 @@ from django.core.management.base import CommandError
 from django.core.signals import setting_changed
 from django.db import DatabaseError, connections
 from django.db.backends.signals import connection_created
-from django.db.models.signals import post_migrate
+from django.db.models.signals import post_migrate, pre_migrate
 from django.utils.translation import gettext_lazy
 
 from django_durable import discovery
 from django_durable.conf import is_eager_configured
+from django_durable.core.formats import PREVIOUS_FORMAT, PREVIOUS_RELEASE
+
+OLD_WORKERS = (
+    "These workers run a release of django_durable before {release}, and would misread runs after its "
+    "migrations: {workers}. Stop them, and run migrate again. A worker that was killed counts until its "
+    "lease has expired, which takes 30 seconds by default."
+)
 
 
 def _check_modules(**_: Any) -> list[CheckMessage]:
@@ -24,6 +31,20 @@ def _check_modules(**_: Any) -> list[CheckMessage]:
     # Let import errors propagate, like Django's check of the URLconf.
     discovery.import_required()
     return []
+
+
+def _refuse_old_workers(*, using: str, plan: list[Any], **_: Any) -> None:
+    """Stop Django's `migrate` before it changes anything, if a worker is too old for the new schema."""
+    from django_durable.database import statements
+    from django_durable.models import Executor
+
+    connection = connections[using]
+    is_upgrade = any(each.app_label == DurableConfig.label and not backwards for each, backwards in plan)
+    if not is_upgrade or Executor._meta.db_table not in connection.introspection.table_names():
+        return
+    if rows := statements.fetch("select_old_workers", {"oldest": PREVIOUS_FORMAT}, using):
+        workers = ", ".join(worker for (worker,) in rows)
+        raise CommandError(OLD_WORKERS.format(release=PREVIOUS_RELEASE, workers=workers))
 
 
 def _prepare_database(*, using: str, **arguments: Any) -> None:
@@ -132,5 +153,6 @@ class DurableConfig(AppConfig):
         register(_check_modules, checks.TAG)
         _load_eager_mode()
         setting_changed.connect(_load_eager_mode, dispatch_uid="django_durable.eager")
+        pre_migrate.connect(_refuse_old_workers, sender=self, dispatch_uid="django_durable.workers")
         post_migrate.connect(_complete_schema, sender=self, dispatch_uid="django_durable.schema")
         post_migrate.connect(_prepare_database, sender=self, dispatch_uid="django_durable.declarations")

@@ -12,7 +12,7 @@ import django_durable.models.queue
 from django.db import migrations, models
 
 from django_durable.core.states import Status
-from django_durable.migrations._schema import InstallFunctions, RunStatements, drop_functions
+from django_durable.migrations._schema import CreateFunctions, RunStatements
 
 
 class Migration(migrations.Migration):
@@ -1488,9 +1488,7 @@ class Migration(migrations.Migration):
         RunStatements("0001_table_options", "0001_table_options_reverse"),
         RunStatements("0023_turn_options", None),
         RunStatements("0030_analyze_threshold", None),
-        # A project's migration may depend on this one, and enqueue runs before the later ones are applied.
-        InstallFunctions(),
-        migrations.RunPython(migrations.RunPython.noop, drop_functions),
+        CreateFunctions(),
     ]
 
     def apply(self, project_state, schema_editor, collect_sql=False):

@@ -2,7 +2,7 @@ from django.db import migrations
 
 
 class Migration(migrations.Migration):
-    """This changed only functions or triggers, which `InstallFunctions` replaces later."""
+    """This changed only functions or triggers, which a later migration installs."""
 
     dependencies = [
         ("durable", "0005_delays_in_seconds"),

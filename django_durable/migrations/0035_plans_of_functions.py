@@ -1,9 +1,13 @@
-from django.db import migrations
+from django_durable.migrations._schema import CreateFunctions, OnlineMigration
 
 
-class Migration(migrations.Migration):
-    """This changed only functions or triggers, which `InstallFunctions` replaces later."""
+class Migration(OnlineMigration):
+    """Install the functions and triggers, for a project's migrations that enqueue runs after this one."""
 
     dependencies = [
         ("durable", "0034_unambiguous_indexes"),
+    ]
+
+    operations = [
+        CreateFunctions(),
     ]

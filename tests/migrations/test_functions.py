@@ -9,7 +9,7 @@ from django.db import connection
 from django.db.migrations.loader import MigrationLoader
 
 from django_durable.database import sql
-from django_durable.migrations._schema import InstallFunctions, compute_checksum
+from django_durable.migrations._schema import ReplaceFunctions, compute_checksum
 from tests.meta.tree import PACKAGE, ROOT
 from tests.releases.old_code import PREVIOUS
 
@@ -22,13 +22,13 @@ def find_last_installation():
     graph = MigrationLoader(None).graph
     migrations = [graph.nodes[key] for key in graph.forwards_plan(*graph.leaf_nodes("durable"))]
     operations = [operation for migration in migrations for operation in migration.operations]
-    return [operation for operation in operations if isinstance(operation, InstallFunctions)][-1]
+    return [operation for operation in operations if isinstance(operation, ReplaceFunctions)][-1]
 
 
 def test_a_migration_installs_the_current_definitions():
     checksum = compute_checksum()
     assert find_last_installation().checksum == checksum, (
-        f'A function or trigger has changed. Add an OnlineMigration with InstallFunctions("{checksum}").'
+        f'A function or trigger has changed. Add an OnlineMigration with ReplaceFunctions("{checksum}").'
     )
 
 
@@ -44,7 +44,7 @@ def test_a_migration_leaves_an_edited_function_to_a_later_one(execute, monkeypat
 
     search_path = execute("SHOW search_path")
     assert not is_edited_after(find_last_installation())
-    assert is_edited_after(InstallFunctions(compute_checksum()))
+    assert is_edited_after(ReplaceFunctions(compute_checksum()))
     assert execute("SHOW search_path") == search_path
 
 

@@ -78,7 +78,7 @@ def test_concurrent_migrate_commands_leave_the_tables_intact(empty):
 
 
 def test_a_migration_blocked_by_a_long_transaction_times_out_without_blocking_enqueues(migrated):
-    migrated.manage("migrate", "durable", "0021")
+    migrated.manage("migrate", "durable", "0042")
     with migrated.connect() as reader, reader.transaction(), migrated.connect() as view:
         reader.execute("SELECT FROM durable_workflow_status")
         view.execute("SET lock_timeout = '4s'")
@@ -87,11 +87,11 @@ def test_a_migration_blocked_by_a_long_transaction_times_out_without_blocking_en
             view.execute("SELECT durable_enqueue('shop.mail'), pg_sleep(0.1)")
     assert process.wait() != 0
     assert "Run migrate again" in log.read_text()
-    assert "[ ] 0022" in migrated.manage("showmigrations", "durable")
+    assert "[ ] 0043" in migrated.manage("showmigrations", "durable")
 
 
 def test_a_migration_succeeds_once_the_transaction_in_its_way_has_ended(migrated):
-    migrated.manage("migrate", "durable", "0021")
+    migrated.manage("migrate", "durable", "0042")
     with migrated.connect() as reader, reader.transaction(), migrated.connect() as watcher:
         reader.execute("SELECT FROM durable_workflow_status")
         process, log = migrated.start("migrate", "durable")

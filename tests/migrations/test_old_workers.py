@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import signal
 from contextlib import contextmanager
 
 import pytest
@@ -15,6 +16,10 @@ from tests.stages import usually_only
 from tests.support.waiting import until
 
 TOO_OLD = list(COMMITS)[:-1]
+END_OTHER_SESSIONS = """
+SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+WHERE datname = current_database() AND pid <> pg_backend_pid()
+"""
 
 
 @contextmanager
@@ -29,14 +34,15 @@ def running_worker(scratch, release):
 
 
 @pytest.mark.parametrize("release", usually_only([TOO_OLD[0], TOO_OLD[-1]], TOO_OLD))
-def test_migrate_refuses_to_continue_until_an_old_worker_has_stopped(empty, migrated, release):
+def test_migrate_changes_nothing_until_an_old_worker_has_stopped(empty, migrated, release):
     empty.manage_with_release(release, "migrate")
+    schema = empty.read_schema()
     with running_worker(empty, release) as worker:
         process, log = empty.start("migrate", "durable")
         assert process.wait() == 1
         assert f":{worker.pid}. Stop them, and run migrate again." in log.read_text()
         assert "Traceback" not in log.read_text()
-        assert worker.poll() is None
+        assert (worker.poll(), empty.read_schema()) == (None, schema)
     empty.manage("migrate", "durable")
     assert empty.read_schema() == migrated.read_schema()
 
@@ -64,11 +70,29 @@ def test_an_old_worker_that_starts_after_the_migration_is_refused_and_claims_not
         assert connection.execute("SELECT status FROM durable_workflow_status").fetchall() == [("ENQUEUED",)]
 
 
+def test_an_old_worker_that_was_frozen_during_the_migration_cannot_renew_its_lease(empty):
+    empty.manage_with_release(TOO_OLD[-1], "migrate")
+    with running_worker(empty, TOO_OLD[-1]) as worker, empty.connect() as connection:
+        with connection.transaction():  # Otherwise, the worker could be frozen while it holds a lock.
+            connection.execute("LOCK TABLE durable_workflow_status, durable_executor")
+            worker.send_signal(signal.SIGSTOP)
+            connection.execute(END_OTHER_SESSIONS)
+            connection.execute("UPDATE durable_executor SET lease_expires_at = now()")
+        try:
+            empty.manage("migrate", "durable")
+            worker.send_signal(signal.SIGCONT)
+            assert any("upgrade this worker" in line for line in worker.stdout)
+        finally:
+            worker.kill()
+        assert not connection.execute("SELECT FROM durable_executor WHERE lease_expires_at > now()").rowcount
+
+
 @pytest.mark.django_db
 def test_only_workers_of_the_previous_format_or_later_can_register():
-    ExecutorFactory.create(format=formats.current() - 1)
+    assert (PREVIOUS, formats.current() - 1) == (formats.PREVIOUS_RELEASE, formats.PREVIOUS_FORMAT)
+    ExecutorFactory.create(format=formats.PREVIOUS_FORMAT)
     with pytest.raises(DatabaseError, match=f"needs django_durable {PREVIOUS} or later"):
-        ExecutorFactory.create(format=formats.current() - 2)
+        ExecutorFactory.create(format=formats.PREVIOUS_FORMAT - 1)
 
 
 @pytest.mark.parametrize("release", [TOO_OLD[-1], PREVIOUS])

@@ -1,5 +1,5 @@
--- Keep a worker from registering if it is older than the previous release, because it would misread runs.
--- See docs/adr/0010-formats.md.
+-- Deny a lease to a worker that is older than the previous release, because it would misread runs. It may have started
+-- since `migrate` checked, or have been frozen then. See docs/adr/0010-formats.md.
 CREATE OR REPLACE FUNCTION durable_refuse_old_worker() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     RAISE EXCEPTION 'this database needs django_durable 0.11.0 or later, so upgrade this worker';
@@ -8,7 +8,7 @@ $$;
 
 -- Workers of the previous release refuse to start unless the trigger has this name. Fixtures may hold old workers, but
 -- their leases have expired.
-CREATE OR REPLACE TRIGGER durable_register_first_format BEFORE INSERT ON durable_executor
+CREATE OR REPLACE TRIGGER durable_register_first_format BEFORE INSERT OR UPDATE OF lease_expires_at ON durable_executor
 FOR EACH ROW WHEN (coalesce(NEW.format, 0) < 11 AND NEW.lease_expires_at > clock_timestamp())
 EXECUTE FUNCTION durable_refuse_old_worker();
 
