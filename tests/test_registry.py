@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
 import pytest
@@ -69,3 +72,24 @@ def test_unregistering_an_old_declaration_keeps_a_newer_one_with_the_same_name(r
     registry.add(successor)
     registry.remove(former)
     assert list(registry) == [successor]
+
+
+@pytest.mark.parametrize("read", [list, lambda registry: registry.meant_by("fulfil")], ids=["list", "hint"])
+def test_the_registry_can_be_read_while_another_thread_declares_a_task(registry, read):
+    """A worker's threads register each task when they first execute it."""
+
+    def declare():
+        for number in range(300):
+            registry.add(Declared(f"task {number}"))
+            time.sleep(0)
+
+    interval = sys.getswitchinterval()
+    sys.setswitchinterval(1e-6)
+    try:
+        with ThreadPoolExecutor(1) as pool:
+            declaring = pool.submit(declare)
+            while not declaring.done():
+                read(registry)
+    finally:
+        sys.setswitchinterval(interval)
+    assert len(list(registry)) == 300

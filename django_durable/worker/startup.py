@@ -173,7 +173,7 @@ def count_connections(options: WorkerOptions) -> int:
     """Return how many database connections the worker's threads and child processes may need in total."""
     threads = options.slots
     # With isolated="reuse", a slot's thread and its task process alternate, so they count as one.
-    processes = 0 if all(reuses for _, reuses in isolated_steps) else options.slots
+    processes = 0 if all(reuses for _, reuses in isolated_steps.copy()) else options.slots
     if any(each.is_async for each in workflows):
         threads += DATABASE_THREADS
         processes += ASYNC_PROCESSES
