@@ -29,7 +29,7 @@ WITHOUT_COLUMN = {
     "It changes no run, and no option of a schedule.": [
         *("set_latest_version", "durable_limits set", "durable_limits clear", "durable_limits hold"),
         *("durable_limits lift", "durable_schedules pause", "durable_schedules resume"),
-        *("durable_schedules unpause", "durable_schedules delete"),
+        "durable_schedules delete",
     ],
     "It calls the function of the same name, which has a column.": [
         *(f"durable_runs {verb}" for verb in ("cancel", "retry", "rewind", "fork", "delete")),
