@@ -171,7 +171,7 @@ MUTANTS = {
         ("ordered",),
     ),
     "one-turn-for-all-keys": Mutant(
-        in_triggers("turn", "'limit ' || NEW.limit_key", "'limit ' || left(NEW.limit_key, 3)"),
+        in_triggers("hold_new_run", "'limit ' || NEW.limit_key", "'limit ' || left(NEW.limit_key, 3)"),
         "nothing has moved",
         ("ordered",),
     ),
