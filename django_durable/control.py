@@ -46,7 +46,6 @@ from django_durable.workflows.calls.handle import (
 from django_durable.workflows.replay.records import at_once
 from django_durable.workflows.runtime.context import check_outside_workflow
 from django_durable.workflows.runtime.driver import perform, twin
-from django_durable.workflows.runtime.guards import check_may_read
 
 T = TypeVar("T")
 Runs = AnyRun | Iterable[AnyRun]
@@ -315,9 +314,7 @@ def use_database(alias: str) -> AbstractContextManager[None]:
     Runs that are enqueued inside the block are still routed as usual, and an existing handle still uses its
     run's database. The package's SQL functions always act on the database in which they are called.
     """
-    # The recorded calls of a task can't leave its own database.
-    check = check_may_read if alias == routing.current_unchecked() else check_outside_workflow
-    check("control.use_database()")
+    check_outside_workflow("control.use_database()")
     if alias not in (known := routing.aliases()):
         raise InvalidOption(f"The database {quoted(alias)} holds no queues. Choose from {', '.join(known)}.")
     return routing.DatabaseScope(alias, pinned=True)
@@ -331,10 +328,9 @@ def _read_run(call: str, read: Callable[[str, str], T], given: AnyRun) -> T:
 def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
     """Call `read` with a database alias and return its result. `call` names the public function in errors.
 
-    Raise InsideWorkflow in a workflow function, because a replay could read different data. A task may read
-    until it has begun a step or a wait.
+    Raise InsideWorkflow in a workflow function, because a replay could read different data.
     """
-    check_may_read(f"control.{call}")
+    check_outside_workflow(f"control.{call}")
     using = alias or routing.current()
     found: T = perform(call, lambda: at_once(lambda: read(using)))
     return found

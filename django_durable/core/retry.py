@@ -10,7 +10,14 @@ from enum import StrEnum
 from random import random as chance
 from typing import Any, NamedTuple
 
-from django_durable.core.validators import check_duration, check_integer, check_number, invalid, is_number
+from django_durable.core.validators import (
+    check_delay,
+    check_duration,
+    check_integer,
+    check_number,
+    invalid,
+    is_number,
+)
 from django_durable.exceptions import InvalidOption
 
 BackoffFunction = Callable[[int, BaseException | None], Any]
@@ -47,7 +54,7 @@ class Retry(Exception):
     def __init__(self, after: timedelta | float | None = None) -> None:
         if after is not None:
             longest = timedelta(seconds=LONGEST_INTERVAL)
-            after = check_duration("the delay of Retry", after, maximum=longest).total_seconds()
+            after = check_delay("the delay of Retry", after, maximum=longest)
         super().__init__(after)
         self.after = after
 

@@ -13,7 +13,7 @@ from datetime import UTC, datetime, timedelta
 from typing import NamedTuple
 from uuid import UUID
 
-from django_durable.core.header_keys import FOLLOWS_HEADER, RESTARTS_HEADER
+from django_durable.core.header_keys import FOLLOWS_HEADER, RESTARTS_HEADER, TASK_HEADER
 
 
 class Fence(NamedTuple):
@@ -53,6 +53,8 @@ class Run(NamedTuple):
     has_history: bool
     executor: UUID | None = None  # the executor that claimed the run
     was_interrupted: bool = False  # whether an execution of the run has ever been cut off
+    is_lenient: bool = False  # whether it began before 0.12.0, and may finish without that version's rules
+    was_woken: bool = False  # whether this claim has ended a wait
 
     @property
     def fence(self) -> Fence:
@@ -75,6 +77,11 @@ class Run(NamedTuple):
     def follows(self) -> str | None:
         """If this run is another run's failure handler or undoes its steps, that run's id; otherwise None."""
         return json.loads(self.headers).get(FOLLOWS_HEADER) if FOLLOWS_HEADER in self.headers else None
+
+    @property
+    def was_task(self) -> bool:
+        """Whether a release before 0.12.0 has begun the run as a task. It may be a workflow by now."""
+        return self.is_lenient and TASK_HEADER in json.loads(self.headers)
 
     @property
     def created_at(self) -> datetime:

@@ -84,6 +84,13 @@ def check_duration(
     raise invalid(name, f"between 0 and {maximum.days} days", value)
 
 
+def check_delay(name: str, value: object, *, maximum: timedelta = LONGEST_DURATION) -> float:
+    """Validate the time until a moment, and return it in seconds. It is zero if the moment has passed."""
+    seconds = in_seconds(value)
+    has_passed = is_number(seconds) and seconds < 0
+    return 0.0 if has_passed else check_duration(name, value, maximum=maximum).total_seconds()
+
+
 def check_optional_duration(name: str, value: object, *, positive: bool = False) -> timedelta | None:
     return None if value is None else check_duration(name, value, positive=positive)
 

@@ -151,7 +151,8 @@ class Claim:
         self.send()
         first, last = self._woken[0], self._woken[-1]
         # Only the first statement has seen the priorities whose runs this claim has used up.
-        return Woken(_sort_runs([row[2:] for row in last]), left_rank=last[0][0], cursors=first[0][1])
+        runs = _sort_runs([(*row[2:], True) for row in last])  # The last field is `was_woken`.
+        return Woken(runs, left_rank=last[0][0], cursors=first[0][1])
 
     def take_first(self, slots: int) -> list[Run] | None:
         """Claim and return the queue's first unlocked runs. Return None if a limit or a pause may apply."""

@@ -27,9 +27,10 @@ from django.utils.timezone import get_default_timezone, is_aware, make_aware
 
 from django_durable.core.validators import invalid
 from django_durable.exceptions import ReferenceLost, UnknownModel
+from django_durable.payloads.lazy_instances import get_unfetched
 from django_durable.payloads.model_labels import find_model, list_labels
-from django_durable.payloads.model_references import find_primary, get_stored, get_unfetched, list_key_owners
-from django_durable.payloads.optional_queries import peek_key
+from django_durable.payloads.model_references import get_stored
+from django_durable.payloads.model_rows import find_primary, list_key_owners
 
 KEY = re.compile(r"([\w@ /-]*/)?(?P<label>\w+\.\w+):(?P<pk>[^\0\ud800-\udfff]*)")
 EXPECTED = 'a saved model instance or a key such as "shop.order:7", or a list of them'
@@ -163,7 +164,7 @@ def _build_keys(row: Any, name: str) -> list[RowKey]:
             raise UnknownModel(label)
         prefix = _build_prefix(model, using := find_primary(model, using, row))
     elif isinstance(row, Model):
-        model, pk = row._meta.model, peek_key(row)
+        model, pk = row._meta.model, row.pk
         prefix = _build_prefix(model, using := find_primary(model, row._state.db, row))
     elif isinstance(row, str) and (parsed := parse_row_key(row)):
         model, pk = parsed

@@ -41,6 +41,7 @@ from django_durable.worker.services.base import Service, ServiceThread
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.timing import REREAD_INTERVAL
 from django_durable.workflows.calls.base import guarded
+from django_durable.workflows.calls.children import identify_in_task
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runner import DELAY_AFTER_CRASH, Execution, Runner
 from django_durable.workflows.runtime.context import current_workflow
@@ -72,6 +73,7 @@ def start(name: str, options: Options, call: Call) -> Handle:
     given = enqueue.encoded(name, call)
     using = routing.for_enqueue(options.queue)
     _check_limits(options, using)
+    options = identify_in_task(name, options, call)
     run = Handle(guarded(lambda: enqueue.enqueue_one(name, options, given)).id, using)
     transaction.on_commit(lambda: _get_executor(using).submit(run.id), using=using)
     return run

@@ -7,11 +7,19 @@ its primary key, so that the run can still be replayed.
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 from collections.abc import Sequence
+from contextlib import nullcontext
+from typing import Any
+
+from django.core.exceptions import ValidationError
+from django.db import ProgrammingError, connections, transaction
 
 from django_durable.core.header_keys import LOST_ROWS_HEADER
 from django_durable.models import WorkflowStatus
-from django_durable.payloads.model_references import Reference, find_missing, forget_key
+from django_durable.payloads.lazy_instances import Reference, get_unfetched
+from django_durable.payloads.model_labels import get_model
+from django_durable.payloads.model_rows import find_primary, name_key
 from django_durable.workflows.calls.base import add_headers, outside_body
 from django_durable.workflows.runtime.context import WorkflowContext
 
@@ -23,7 +31,7 @@ def mark_lost_rows(context: WorkflowContext, references: Sequence[Reference]) ->
     lost = json.loads(run.headers).get(LOST_ROWS_HEADER, {}).get(round_key, [])
     if not (run.has_history or context.is_dry_run):
         with outside_body(context):
-            missing = find_missing(references)
+            missing = _find_missing(references)
             if missing or lost:
                 stored = WorkflowStatus.objects.using(context.using).filter(pk=run.id)
                 headers, executor, error = stored.values_list("headers", "last_executor", "error").get()
@@ -35,4 +43,27 @@ def mark_lost_rows(context: WorkflowContext, references: Sequence[Reference]) ->
                     add_headers(context, {LOST_ROWS_HEADER: {round_key: lost}})
     # The header identifies the instances by position, because the arguments may be encrypted.
     for position in set(lost).intersection(range(len(references))):
-        forget_key(references[position])
+        references[position].__dict__["_was_missing"] = True
+
+
+def _find_missing(references: Sequence[Reference]) -> list[int]:
+    """Return the positions of the references whose rows don't exist, without loading any instance."""
+    tables: defaultdict[tuple[str, str], dict[int, Any]] = defaultdict(dict)
+    for position, reference in enumerate(references):
+        if (unfetched := get_unfetched(reference)) is not None:
+            label, key, using = unfetched
+            tables[label, using][position] = key
+    missing: list[int] = []
+    for (label, using), keys in tables.items():
+        model = get_model(label, using)
+        using = find_primary(model, using)
+        rows = model._base_manager.using(using)
+        try:
+            keys = {position: name_key(rows.model, key)["pk"] for position, key in keys.items()}
+            with transaction.atomic(using) if connections[using].in_atomic_block else nullcontext():
+                if rows.filter(pk__in=list(keys.values())).count() < len(keys):
+                    missing += (each for each, key in keys.items() if not rows.filter(pk=key).exists())
+        except (ProgrammingError, ValidationError):
+            # The code may activate the table's tenant first. If not, it gets this error when it uses the row.
+            missing += keys
+    return missing

@@ -7,7 +7,7 @@ from asgiref.sync import async_to_sync
 
 from django_durable import Status, aread_stream, arecv, send, step, workflow, write_stream
 from django_durable.exceptions import ReferenceLost
-from django_durable.payloads.model_references import Reference
+from django_durable.payloads.lazy_instances import Reference
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
@@ -78,14 +78,12 @@ class Command(DurableCommand):
     def replay_one(self, options: dict[str, Any]) -> None:
         found = control.replay(options["id"])
         if options["format"] == "json":
-            self.write_json(asdict(found))
+            self.stdout.write(json.dumps(asdict(found)))
         else:
             calls = f"{found.replayed} of {found.steps} calls replayed"
             self.stdout.write(printable(f"{found.name} {found.workflow_id}: {calls}"))
             if found.stopped_at:
                 self.stdout.write(f"it would continue with {printable(found.stopped_at)}")
-            for warning in found.warnings:
-                self.stdout.write(printable(f"warning: {warning}"), self.style.WARNING)
         if not found.fits:
             raise CommandError(printable(f"it diverges: {found.divergence}"))
 
@@ -97,58 +95,43 @@ class Command(DurableCommand):
             for runs, ours in zip(unfinished, wanted, strict=True)
             if ours is not runs
         )
-        checked, mismatches, warnings = self.find_mismatches(wanted)
+        checked, mismatches = self.find_mismatches(wanted)
         if options["format"] == "json":
             report = {"checked": checked, "skipped": skipped, "mismatches": list(map(asdict, mismatches))}
-            self.write_json({**report, "warnings": list(map(asdict, warnings))})
+            self.stdout.write(json.dumps(report))
         else:
             for each in mismatches:
-                self.write_group(each, self.style.ERROR)
-            for each in warnings:
-                self.write_group(each, self.style.WARNING, prefix="warning: ")
+                self.write_group(each)
             if skipped:
                 self.stdout.write(f"Skipped {pluralize(skipped, 'run')} bound to another app version.")
             if not mismatches:
-                found = (
-                    f"{pluralize(len(warnings), 'call')} with other arguments" if warnings else "no mismatch"
-                )
-                self.stdout.write(f"Checked {pluralize(checked, 'unfinished run')}, and found {found}.")
+                self.stdout.write(f"Checked {pluralize(checked, 'unfinished run')}, and found no mismatch.")
         if count := sum(each.runs for each in mismatches):
             raise CommandError(
                 f"this code does not match {count:,} of {pluralize(checked, 'unfinished run')}. "
                 "For details, run durable_replay with one of the ids."
             )
 
-    def write_json(self, report: dict[str, Any]) -> None:
-        if not report["warnings"]:
-            del report["warnings"]
-        self.stdout.write(json.dumps(report))
-
-    def write_group(self, group: Mismatch, style: Callable[[str], str], prefix: str = "") -> None:
-        self.stdout.write(printable(f"{group.name}: {pluralize(group.runs, 'run')}"), style)
-        self.stdout.write(printable(f"  {prefix}{group.cause}"))
+    def write_group(self, group: Mismatch) -> None:
+        self.stdout.write(printable(f"{group.name}: {pluralize(group.runs, 'run')}"), self.style.ERROR)
+        self.stdout.write(printable(f"  {group.cause}"))
         more = f" and {group.runs - EXAMPLES:,} more" if group.runs > EXAMPLES else ""
         self.stdout.write(printable(f"  {', '.join(group.ids)}{more}"), ending="\n\n")
 
-    def find_mismatches(
-        self, databases: list[QuerySet[WorkflowStatus]]
-    ) -> tuple[int, list[Mismatch], list[Mismatch]]:
-        """Replay runs against the current code, and return (number of runs, mismatches, warnings).
+    def find_mismatches(self, databases: list[QuerySet[WorkflowStatus]]) -> tuple[int, list[Mismatch]]:
+        """Replay runs against the current code, and return (number of runs, mismatches).
 
         `databases` contains one queryset of runs for each database.
         """
         mismatches = Mismatches()
-        warnings = Mismatches()
         with ProgressBar(sum(runs.count() for runs in databases), self.stderr) as progress:
             for runs in databases:
                 with routing.DatabaseScope(runs.db):
-                    for row, found in replay_all(runs):
+                    for row, cause in replay_all(runs):
                         progress.advance(1)
-                        if found.cause:
-                            mismatches.add(row, found.cause)
-                        for warning in found.warnings:
-                            warnings.add(row, warning)
-        return progress.done, list(mismatches), list(warnings)
+                        if cause:
+                            mismatches.add(row, cause)
+        return progress.done, list(mismatches)
 
 
 def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatus]:

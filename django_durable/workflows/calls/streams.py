@@ -17,13 +17,9 @@ from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import POLL_BACKOFF, wait_for
 from django_durable.workflows.replay.records import DurableCall, Operation, Pause, at_once
-from django_durable.workflows.runtime.context import (
-    WorkflowContext,
-    current_workflow,
-    enclosing_workflow,
-    required,
-)
+from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, enclosing_workflow
 from django_durable.workflows.runtime.driver import adrive, drive
+from django_durable.workflows.runtime.refusals import required
 
 BATCH = 100
 CLOSE_CALL = "close_stream()"
@@ -42,7 +38,7 @@ def write_stream(key: str, value: Any) -> DurableCall:
     check_identifier("stream key", key)
     context = enclosing_workflow() or required("write_stream()")
     text = serializer.encode(value, f"a value of stream {key!r}", context.run.serialization)
-    return _append(context, WRITE_STREAM, key, text)
+    return _append(context, WRITE_STREAM, key, text, value)
 
 
 def close_stream(key: str) -> DurableCall:
@@ -50,7 +46,9 @@ def close_stream(key: str) -> DurableCall:
     return _append(enclosing_workflow() or required(CLOSE_CALL), CLOSE_STREAM, key, None)
 
 
-def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> DurableCall:
+def _append(
+    context: WorkflowContext, name: str, key: str, text: str | None, value: Any = None
+) -> DurableCall:
     params = {"key": key, "value": text, "closes": name == CLOSE_STREAM}
 
     def check(rows: Rows) -> None:
@@ -66,7 +64,8 @@ def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> 
 
     if current_workflow() is None:
         return at_once(write_from_step)
-    return context.on_loop_if_recorded(base.record_call(context, name, write))
+    title = CLOSE_CALL if name == CLOSE_STREAM else "write_stream()"
+    return context.on_loop_if_recorded(base.record_call(context, name, title, write, key, value))
 
 
 def read_stream(run: RunAddress, key: str, position: int) -> Iterator[Any]:

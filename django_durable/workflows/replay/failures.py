@@ -91,6 +91,10 @@ class Failures:
         # If the error can't be traced to a step, use the steps that failed after the last successful one.
         return self._find_in_chain(error) or self._find_trailing(calls)
 
+    def is_cause_of(self, error: BaseException | None) -> bool:
+        """Return whether the error is that of a failed call, or has been raised because of one."""
+        return bool(self._find_in_chain(error))
+
     def find_similar(self, causes: Sequence[Event]) -> list[Event]:
         """Return the failures whose tasks reacted as those of `causes` did, judging by their next call."""
         reactions: dict[Event, str | None] = {}

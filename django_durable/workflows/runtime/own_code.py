@@ -1,7 +1,7 @@
 """Tells the project's code from that of Python and installed libraries.
 
 The answer decides whether `event_loop` records a timer of `call_later()` or `call_at()`, so changing it
-changes how stored runs are replayed. To adjust a warning, change `guards` instead.
+changes how stored runs are replayed. To adjust a warning, change `lines` instead.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from types import FrameType
 
 from django_durable import compat
 from django_durable.registry import workflows
-from django_durable.workflows.runtime.context import enclosing_workflow
+from django_durable.workflows.runtime.current import run_here
 
 NOT_THE_PROJECT = {"asgiref", "django", "django_durable"}  # even if they are installed from a checkout
 PYTHON_FOLDERS = (sysconfig.get_path("stdlib"), "<frozen ")
@@ -27,7 +27,7 @@ def is_own_code(frame: FrameType) -> bool:
         return False
     if not _is_installed(frame.f_code.co_filename):
         return True
-    context = enclosing_workflow()  # The project may have been installed too.
+    context = run_here.get()  # The project may have been installed too.
     return context is not None and package == workflows.get(context.run.name).origin.partition(".")[0]
 
 

@@ -23,6 +23,7 @@ from django_durable import compat
 from django_durable.database import tenants
 from django_durable.database.retry import remember_outage
 from django_durable.exceptions import ControlFlow, GivenUp
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.runs.writes import Receipt
 from django_durable.workflows.replay.branches import shield_from_anyio
@@ -185,7 +186,7 @@ def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
     if not is_wanted:
         return
     try:
-        with fetch_eagerly():
+        with unsealed(), fetch_eagerly():
             # Run in a copy of the context. asgiref propagates context changes back to the body, even those of
             # work that is only half done when the body is cancelled.
             result = copy_context().run(work)

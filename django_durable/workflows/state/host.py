@@ -44,13 +44,11 @@ class Host:
 
     writer: Writer
     in_worker: bool = False
-    is_burst: bool = False
     is_dry_run: bool = False  # A dry run writes nothing.
     await_on_loop: Callable[[Awaitable[Any], Stop], Any] | None = None  # runs the async steps of sync bodies
     stopping: threading.Event = field(default_factory=threading.Event)  # set once the worker shuts down
     shutdown: Shutdown | None = None
     paused_names: tuple[str, ...] = ()
-    may_start_more: Callable[[bool], bool] = lambda is_async: False  # whether a further run could start
 
     def get_gate_wait(self, name: str, activity: Activity) -> str | None:
         """Return what a run of this workflow must wait for before it may begin another step, or None."""

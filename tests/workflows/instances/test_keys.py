@@ -15,7 +15,8 @@ from django.test.utils import CaptureQueriesContext
 
 from django_durable import step, workflow
 from django_durable.exceptions import PayloadUnreadable, ReferenceLost
-from django_durable.payloads.model_references import Reference, ReferencePickler
+from django_durable.payloads.lazy_instances import Reference
+from django_durable.payloads.model_references import ReferencePickler
 from django_durable.testing import drain
 from tests.testapp.models import Account, Owner
 from tests.workflows.instances.steps import (

@@ -9,4 +9,5 @@ w.id, w.claim_token, w.name, w.queue, w.input, w.serialization, w.attempt, w.max
     -- lost in a server crash would start again without any record of its interruption. Unlike AND, CASE must evaluate it.
     CASE WHEN (CASE WHEN w.headers ? 'task' THEN {{commit_to_disk}} END) IS DISTINCT FROM ''
         THEN {{was_interrupted w.activity}}
-    END
+    END,
+    NOT w.is_strict

@@ -1,0 +1,257 @@
+"""Defines `Reference`, a model instance that knows its key and fetches its row when that is first needed.
+
+In a workflow function, a reference is only a key. In a step, it stands for a "twin" that belongs to the
+current attempt, and has a row of its own. `workflows.instances` provides both kinds of surroundings.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from inspect import getattr_static
+from typing import TYPE_CHECKING, Any, NoReturn, Protocol
+
+from django.core.exceptions import FieldDoesNotExist, ValidationError
+from django.db.models import Model
+from django.utils.functional import SimpleLazyObject, cached_property, empty
+
+from django_durable.exceptions import PayloadUnreadable, ReferenceLost
+from django_durable.payloads.model_labels import get_model
+from django_durable.payloads.model_rows import build_state, fetch_row, is_in_run, name_key
+
+if TYPE_CHECKING:
+    Lazy = SimpleLazyObject[Model]
+else:
+    Lazy = SimpleLazyObject
+
+
+class Seal(Protocol):
+    """Refuses a workflow function's use of the database."""
+
+    def check(self, action: str) -> None: ...
+
+
+class Owner(Protocol):
+    """Code that has instances of its own, such as an attempt of a step."""
+
+    def get_twin(self, reference: Reference) -> Reference: ...
+
+    def watch(self, instance: Model) -> None: ...
+
+    def note_save(self, instance: Model, names: Iterable[str] | None) -> None: ...
+
+
+class Loader(Protocol):
+    """Knows when and where the current execution of a run has to fetch its rows."""
+
+    def get_tenants(self) -> Any: ...
+
+    def note_key(self, reference: Reference) -> None: ...
+
+
+seal_here: ContextVar[Seal | None] = ContextVar("durable_seal", default=None)
+owner_here: ContextVar[Owner | None] = ContextVar("durable_owner_of_instances", default=None)
+loader_here: ContextVar[Loader | None] = ContextVar("durable_row_loader", default=None)
+
+
+@contextmanager
+def unsealed() -> Iterator[None]:
+    """Let the block use the database in a workflow function, for a purpose that no replay depends on."""
+    token = seal_here.set(None)
+    try:
+        yield
+    finally:
+        seal_here.reset(token)
+
+
+class Reference(Lazy):
+    """A lazy model instance. Using a field fetches its row, or raises ReferenceLost if that is gone.
+
+    Its own attributes begin with an underscore, so that they don't hide a model's fields.
+    """
+
+    _reference: tuple[str, Any, str]  # the model's label, the primary key and the database
+    _tenants: Any  # those that were active when the run got it
+    _owner: Owner | None  # set for a twin
+    _borrowers: list[Owner]  # the executing attempts that have it among their arguments
+    _was_missing = False  # whether the row was gone when the run began, so that even the key needs it
+
+    def __init__(
+        self, label: str, key: Any, using: str, tenants: Any = None, owner: Owner | None = None
+    ) -> None:
+        super().__init__(functools.partial(fetch_row, label, key, using))
+        self.__dict__.update(_reference=(label, key, using), _tenants=tenants, _owner=owner, _borrowers=[])
+
+    @property
+    def _model(self) -> type[Model]:
+        return get_model(self._reference[0], self._reference[2])
+
+    @property
+    def _is_tenant(self) -> bool:
+        return is_tenant_model(self._model)
+
+    def _find_own(self) -> Reference:
+        """Return the reference that holds the row for the current code."""
+        owner = owner_here.get()
+        if owner is None and self._borrowers and not is_in_run.get():  # a thread that a step has started
+            owner = self._borrowers[-1]
+        return self if owner is None or owner is self._owner else owner.get_twin(self)
+
+    def _find_seal(self) -> Seal | None:
+        """Return the seal if a workflow function is using this. `tenant_context()` needs a tenant's row."""
+        seal = seal_here.get()
+        return None if seal is None or self._is_tenant else seal
+
+    @property
+    def _wrapped(self) -> Any:
+        return empty if self._find_seal() else self._find_own().__dict__["_wrapped"]
+
+    def _setup(self) -> None:
+        """Django calls this for operations that need the whole instance, such as `copy()` and `dir()`."""
+        if seal := self._find_seal():
+            seal.check(f"used the fields of a {self._reference[0]}")
+            raise TypeError(f"{self!r} is only a key in a workflow function")
+        self._load()
+
+    def _load(self) -> Model:
+        own = self._find_own()
+        if own.__dict__["_wrapped"] is empty:
+            with unsealed():
+                own._receive(own._setupfunc())
+        instance: Model = own.__dict__["_wrapped"]
+        return instance
+
+    def _receive(self, row: Model) -> None:
+        if self.__dict__["_wrapped"] is empty:  # Another thread may have been quicker.
+            self.__dict__["_wrapped"] = row
+            if self._owner is not None:
+                self._owner.watch(row)
+
+    def _fail_with(self, error: Exception) -> None:
+        """Raise this error when a field is next used."""
+
+        def fail() -> NoReturn:
+            raise error
+
+        self.__dict__["_setupfunc"] = fail
+
+    def _look_up(self) -> None:
+        """Fetch the row now, for async code. If that is impossible, defer the error until it is used."""
+        try:
+            self._load()
+        except (ReferenceLost, PayloadUnreadable) as error:
+            self._find_own()._fail_with(error)
+
+    def __getattr__(self, name: str) -> Any:
+        if (instance := self._wrapped) is not empty:
+            return getattr(instance, name)
+        if name in ("__class__", "_meta"):
+            return self._model if name == "__class__" else self._model._meta
+        if name in (key := self._name_key()):
+            return self._read_key(key[name])
+        if seal := self._find_seal():
+            return self._get_without_row(name, seal)
+        return getattr(self._load(), name)
+
+    def _name_key(self) -> dict[str, Any]:
+        try:
+            return name_key(self._model, self._reference[1])
+        except (TypeError, ValueError, ValidationError):  # Fetching the row raises a better error.
+            return {}
+
+    def _read_key(self, value: Any) -> Any:
+        if self._was_missing:
+            self._load()
+        elif (loader := loader_here.get()) is not None and seal_here.get() is None:
+            loader.note_key(self._find_own())
+        return value
+
+    def _get_without_row(self, name: str, seal: Seal) -> Any:
+        """Return an attribute in a workflow function. Methods and managers are bound to this reference."""
+        model = self._model
+        if name == "_state":
+            return build_state(self._reference[2])
+        if _is_field(model, name):
+            seal.check(f"read {self._reference[0]}.{name}")
+            return getattr(self._load(), name)
+        attribute = getattr_static(model, name, empty)
+        if attribute is empty:
+            raise AttributeError(f"{self!r} has no attribute {name!r} in a workflow function")
+        if isinstance(attribute, cached_property | functools.cached_property):
+            return attribute.func(self)  # A cached value would reach the steps.
+        return attribute.__get__(self, model) if hasattr(type(attribute), "__get__") else attribute
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        if name == "_wrapped":
+            self.__dict__[name] = value
+            return
+        if seal := self._find_seal():
+            seal.check(f"assigned {self._reference[0]}.{name}")
+        setattr(self._load(), name, value)
+
+    def __str__(self) -> str:
+        return self._model.__str__(self) if self._find_seal() else str(self._load())  # type: ignore[arg-type]
+
+    def __repr__(self) -> str:
+        instance = self._wrapped
+        return f"<{self._reference[0]} {self._reference[1]}>" if instance is empty else repr(instance)
+
+    # A copy is meant to keep the present values, which it couldn't if it were lazy too.
+
+    def __copy__(self) -> Any:
+        if self._wrapped is empty:
+            self._setup()
+        return super().__copy__()
+
+    def __deepcopy__(self, memo: dict[int, Any]) -> Any:
+        if self._find_seal():
+            return self  # Nothing can change it here.
+        self._load()
+        return super().__deepcopy__(memo)
+
+    # isinstance(), comparisons, conditions and sets need only the model and the primary key.
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> Any:
+        return self.__getattr__("__class__")
+
+    def __eq__(self, other: object) -> Any:
+        return self._model.__eq__(self, other) if self._wrapped is empty else self._wrapped == other  # type: ignore[arg-type]
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    def __hash__(self) -> Any:
+        return self._model.__hash__(self) if self._wrapped is empty else hash(self._wrapped)  # type: ignore[arg-type]
+
+    def __bool__(self) -> bool:
+        if hasattr(self._model, "__bool__") or hasattr(self._model, "__len__"):
+            return super().__bool__()
+        return self._read_key(True) is True
+
+
+def _is_field(model: type[Model], name: str) -> bool:
+    """Return whether the attribute needs the row. A manager of related rows needs only the key."""
+    try:
+        field = model._meta.get_field(name)
+    except FieldDoesNotExist:
+        return False
+    return not (field.one_to_many or field.many_to_many)
+
+
+def is_tenant_model(kind: type) -> bool:
+    """Return whether this is the project's tenant model for django-tenants."""
+    return issubclass(kind, Model) and hasattr(kind, "create_schema")
+
+
+def get_loaded(reference: Reference) -> Model | None:
+    """Return the instance behind a lazy one, or None if the current code hasn't fetched its row."""
+    instance = reference._wrapped
+    return None if instance is empty else instance
+
+
+def get_unfetched(value: Any) -> tuple[str, Any, str] | None:
+    """Return (model label, primary key, database) for a `Reference` whose row isn't in use yet, else None."""
+    return value._reference if type(value) is Reference and get_loaded(value) is None else None

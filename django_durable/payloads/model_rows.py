@@ -1,0 +1,119 @@
+"""Fetches the rows of model instances that are stored by their keys."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from contextvars import ContextVar
+from functools import cache
+from typing import Any
+
+from django.core.exceptions import ValidationError
+from django.db import DEFAULT_DB_ALIAS, ProgrammingError, models, router
+from django.db.models.base import ModelState
+
+from django_durable.exceptions import PayloadUnreadable, ReferenceLost
+from django_durable.payloads.model_labels import get_model
+
+is_in_run: ContextVar[bool] = ContextVar("durable_references_in_run", default=False)
+
+
+def name_key(model: type[models.Model], key: Any) -> dict[str, Any]:
+    """Map each attribute that exposes the model's primary key to its value, as in {"pk": 7, "id": 7}.
+
+    This includes the parts of a composite key, and the key fields of parent models.
+    """
+    fields = model._meta.pk_fields
+    if len(fields) > 1:
+        parts = {field.attname: field.to_python(part) for field, part in zip(fields, key, strict=True)}
+        return {**parts, "pk": tuple(parts.values())}
+    names = [each._meta.pk.attname for each in list_key_owners(model)]
+    return dict.fromkeys(["pk", *names], fields[0].to_python(key))
+
+
+@cache
+def list_key_names(model: type[models.Model]) -> tuple[str, ...]:
+    """Return the attributes of an instance that hold its primary key, or a part of it."""
+    return tuple(field.attname for each in list_key_owners(model) for field in each._meta.pk_fields)
+
+
+def list_key_owners(model: type[models.Model]) -> list[type[models.Model]]:
+    """Return the concrete model, followed by the ancestors whose primary key it inherits."""
+    model = model._meta.concrete_model or model
+    parent = next((parent for parent, link in model._meta.parents.items() if link is model._meta.pk), None)
+    return [model, *(list_key_owners(parent) if parent else ())]
+
+
+def find_primary(model: type[models.Model], using: str | None, row: Any = None) -> str:
+    """Return the database alias that takes writes for a row read from `using`, which may be a replica."""
+    model = model._meta.concrete_model or model
+    if using is not None and not issubclass(type(row), models.Model):
+        row = _UnloadedRow(model, using, row)
+    hints = {} if row is None else {"instance": row}
+    with suppress(ReferenceLost):
+        for each in router.routers:
+            if hasattr(each, "db_for_write") and (alias := each.db_for_write(model, **hints)):
+                return str(alias)
+    return using or DEFAULT_DB_ALIAS
+
+
+def build_state(using: str) -> ModelState:
+    """Return the `_state` of an instance that has been read from this database."""
+    state = ModelState()
+    state.db, state.adding = using, False
+    return state
+
+
+class _UnloadedRow:
+    """A placeholder for a model instance, passed to database routers to avoid fetching the real row."""
+
+    def __init__(self, model: type[models.Model], using: str, reference: models.Model | None) -> None:
+        self._meta = model._meta
+        self._state = build_state(using)  # Most routers read only `_state.db`.
+        self._reference = reference
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> type[Any]:
+        return self._meta.model
+
+    def __getattr__(self, name: str) -> Any:
+        if not hasattr(self._meta.model, name):
+            raise AttributeError(name)
+        if self._reference is None:
+            raise ReferenceLost(self._meta.label, None)
+        return getattr(self._reference, name)
+
+
+def fetch_rows(model: type[models.Model], keys: Sequence[Any], using: str) -> list[models.Model | None]:
+    """Return a new instance for each primary key, or None if there is no such row.
+
+    The rows come from the database that takes their writes, even if `using` is a replica.
+    """
+    label = model._meta.label
+    rows = model._base_manager.using(find_primary(model, using))
+    try:
+        rows = rows.filter(pk=keys[0]) if len(keys) == 1 else rows.filter(pk__in=keys)
+    except (TypeError, ValueError, ValidationError):
+        raise PayloadUnreadable(f"the primary key of {label} has another type than the stored one") from None
+    try:
+        found = {row.pk: row for row in rows.order_by()}
+    except ProgrammingError as error:
+        if not is_in_run.get():
+            raise
+        # During a deploy, a migration renames a table or a column before or after the workers restart.
+        raise PayloadUnreadable(f"the table of {label} does not match its model") from error
+    if len(keys) == 1:
+        return [next(iter(found.values()), None)]
+    unused = found.copy()
+    keys = [name_key(model, key)["pk"] for key in keys]
+    # A row that is wanted twice is fetched twice, because the instances must not share their values.
+    return [unused.pop(key, None) or (rows.get(pk=key) if key in found else None) for key in keys]
+
+
+def fetch_row(label: str, key: Any, using: str) -> models.Model:
+    model = get_model(label, using)
+    [row] = fetch_rows(model, [key], using)
+    if row is None:
+        missing = model.DoesNotExist(f"{label} matching query does not exist.")  # type: ignore[attr-defined]
+        raise ReferenceLost(label, key) from missing
+    return row

@@ -1,0 +1,105 @@
+"""Keeps the retry of a task from repeating the workflows that it has enqueued and the messages it has sent.
+
+A task has no history, so each of these gets an id that is the same in every attempt. The id is a hash of the
+call's arguments, of how many equal calls came before it, and of a random salt that is stored with the task.
+"""
+
+from __future__ import annotations
+
+import json
+import secrets
+import threading
+from collections import Counter
+from collections.abc import Sequence
+from weakref import WeakKeyDictionary
+
+from django.db import connections
+
+from django_durable.core import formats
+from django_durable.core.header_keys import FORMAT_HEADER, SALT_HEADER
+from django_durable.exceptions import NotSerializable
+from django_durable.payloads import serializer
+from django_durable.registry import Call, workflows
+from django_durable.runs.fingerprints import dump_call, hash_text, normalize_call
+from django_durable.runs.writes import Change
+from django_durable.workflows.replay.old_tasks import EarlierCalls
+from django_durable.workflows.runtime.context import WorkflowContext
+
+ID_LENGTH = 32  # hex digits
+
+_by_execution: WeakKeyDictionary[WorkflowContext, TaskEffects] = WeakKeyDictionary()
+_lock = threading.Lock()
+
+
+class TaskEffects:
+    """Identifies the enqueues and the sends of one attempt of a task."""
+
+    def __init__(self, context: WorkflowContext) -> None:
+        self._journal = context.journal
+        self._seen: Counter[str] = Counter()
+        self._earlier = EarlierCalls(context.journal)
+        stored = json.loads(context.run.headers).get(SALT_HEADER)
+        self._is_salt_stored = stored is not None
+        self._salt = secrets.token_hex(16) if stored is None else serializer.decode(*stored)
+
+    @classmethod
+    def of(cls, context: WorkflowContext) -> TaskEffects:
+        with _lock:
+            if context not in _by_execution:
+                _by_execution[context] = cls(context)
+            return _by_execution[context]
+
+    def identify_runs(self, name: str, calls: Sequence[Call]) -> list[str]:
+        """Return an id for the run of each of these calls of a workflow."""
+        self._store_salt()
+        # A renamed workflow keeps its ids.
+        first_name = next(iter(workflows.get(name).aliases), name) if name in workflows else name
+        ids = []
+        for call in calls:
+            text = _dump(call)
+            earlier = text and self._journal.run.is_lenient and self._earlier.find_run(name, text)
+            ids.append(earlier or self._identify(first_name, _normalize(call, text)))
+        return ids
+
+    def identify_messages(
+        self, recipients: Sequence[str], topic: str, message: object, payload: str
+    ) -> dict[str, str]:
+        """Return the message's idempotency key for each recipient that may not have it yet."""
+        self._store_salt()
+        call: Call = ((message,), {})
+        text, tag = _normalize(call, _dump(call)), serializer.own().tag
+        return {
+            each: self._identify([each, topic], text)
+            for each in recipients
+            if not self._earlier.has_sent(each, topic, payload, tag)
+        }
+
+    def _identify(self, target: object, arguments: str) -> str:
+        call = hash_text(json.dumps([self._salt, self._journal.run.id, target, arguments]), None)
+        with _lock:
+            self._seen[call] += 1
+            return hash_text(f"{call} {self._seen[call]}", None)[:ID_LENGTH]
+
+    def _store_salt(self) -> None:
+        if self._is_salt_stored:
+            return
+        # If the project encrypts its payloads, nobody must be able to confirm a guess at them by their ids.
+        tag = serializer.own().tag
+        salt = [serializer.encode(self._salt, "the salt", tag), tag]
+        headers = json.dumps({SALT_HEADER: salt, FORMAT_HEADER: formats.current()})
+        with self._journal.joining() as write:
+            write(Change(self._journal.run.fence, "update_added_headers", {"headers": headers}))
+        # The task's transaction may still be rolled back.
+        self._is_salt_stored = not connections[self._journal.host.writer.using].in_atomic_block
+
+
+def _dump(call: Call) -> str | None:
+    """Return the arguments as JSON, or None if only the project's own serializer can encode them."""
+    try:
+        return dump_call(call)
+    except NotSerializable:
+        return None
+
+
+def _normalize(call: Call, text: str | None) -> str:
+    return serializer.encode_call(*call) if text is None else normalize_call(text)

@@ -1,0 +1,94 @@
+"""Fetches the rows of lazy instances in bulk: for async code, and before a write would change them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from contextlib import suppress
+
+from django.db.models import Model
+
+from django_durable.database import tenants
+from django_durable.exceptions import PayloadUnreadable, ReferenceLost
+from django_durable.payloads.lazy_instances import Reference, get_loaded
+from django_durable.payloads.model_rows import fetch_rows, find_primary
+
+
+class RowLoader:
+    """Keeps a write by an instance's key from changing the row before that instance has loaded it.
+
+    After `Order.objects.filter(pk=order.pk).update(…)`, `order` must have the old values, as it would in a
+    view. Reading the key sends no query, so the row is fetched just before the write.
+    """
+
+    def __init__(self) -> None:
+        self._by_table: dict[str, dict[int, Reference]] = {}  # the instances whose keys have been read
+
+    @property
+    def has_read_keys(self) -> bool:
+        return bool(self._by_table)
+
+    def get_tenants(self) -> tenants.Tenants | None:
+        active = tenants.get_active()
+        return active if active and tenants.includes_tenant(active) else None
+
+    def note_key(self, reference: Reference) -> None:
+        meta = reference._model._meta
+        for model in (meta.model, *meta.all_parents):
+            self._by_table.setdefault(model._meta.db_table, {})[id(reference)] = reference
+
+    def load_before(self, sql: str) -> None:
+        """Fetch the rows that this statement may be about to change."""
+        if sql.lstrip()[:6].upper() != "SELECT":
+            for table in [each for each in self._by_table.copy() if each in sql]:
+                load_rows(self._by_table.pop(table, {}).values())
+
+
+def load_rows(references: Iterable[Reference]) -> list[Reference]:
+    """Fetch the rows that these instances lack, with one query for each table. Return those that are gone."""
+    groups: defaultdict[tuple[str, str], list[Reference]] = defaultdict(list)
+    for reference in [*references]:
+        if is_from_other_tenant(reference):
+            reference._look_up()
+        elif get_loaded(reference) is None:
+            groups[reference._reference[0], reference._reference[2]].append(reference._find_own())
+    missing = []
+    for (_, using), group in groups.items():
+        with suppress(PayloadUnreadable):  # The code may yet activate their tenant, or not use them.
+            rows = fetch_rows(group[0]._model, [each._reference[1] for each in group], using)
+            for reference, row in zip(group, rows, strict=True):
+                if row is None:
+                    missing.append(reference)
+                else:
+                    reference._receive(row)
+    return missing
+
+
+def load_in_advance(references: Iterable[Reference]) -> None:
+    """Fetch the rows for async code, which can't do so on first use, nor find out that one is gone."""
+    for reference in load_rows(references):
+        reference._fail_with(ReferenceLost(*reference._reference[:2]))
+
+
+def is_from_other_tenant(reference: Reference) -> bool:
+    """Return whether the code has switched tenants. The instance's key may name another row in this one."""
+    if not reference._tenants or reference._is_tenant:
+        return False
+    return _list_schemas(reference._tenants) != _list_schemas(tenants.get_active())
+
+
+def _list_schemas(active: tenants.Tenants) -> list[str]:
+    return [each.tenant.schema_name for each in active.values()]
+
+
+def reload_in_place(instances: Iterable[Model]) -> None:
+    """Give ordinary instances the current values of their rows, with one query for each table."""
+    groups: defaultdict[tuple[type[Model], str], list[Model]] = defaultdict(list)
+    for instance in instances:
+        groups[type(instance), find_primary(type(instance), instance._state.db, instance)].append(instance)
+    for (model, using), group in groups.items():
+        for instance, row in zip(group, fetch_rows(model, [each.pk for each in group], using), strict=True):
+            if row is not None:
+                names = [field.attname for field in model._meta.concrete_fields]
+                vars(instance).update({name: vars(row)[name] for name in names if name in vars(row)})
+                instance._state.fields_cache = {}

@@ -1,0 +1,58 @@
+"""Undoes a failed attempt's changes to the instances of a step that is called outside a workflow function.
+
+Such a step shares its instances with its caller, like any function.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from typing import Any
+
+from django.db.models import Model
+
+from django_durable import compat
+from django_durable.payloads.lazy_instances import Reference, get_loaded
+from django_durable.payloads.model_rows import list_key_names
+from django_durable.workflows.instances.search import find_instances
+
+
+@contextmanager
+def undoing_failure(values: Sequence[Any]) -> Iterator[None]:
+    """If the block fails, undo its changes to the instances in these values."""
+    instances, restorers = find_instances(values), {}
+    for each in instances:
+        if type(each) is Reference and compat.get_running_loop() is None:
+            each._look_up()
+        instance = get_loaded(each) if type(each) is Reference else each
+        if instance is not None and id(instance) not in restorers:
+            restorers[id(instance)] = _remember(instance)
+            instances += find_instances(instance._state.fields_cache.values())
+    try:
+        yield
+    except BaseException:
+        for restore in restorers.values():
+            restore()
+        raise
+
+
+def _remember(instance: Model) -> Callable[[], None]:
+    """Return a function that undoes all changes to an instance, other than the key of an insert."""
+    before, related = _copy_containers(vars(instance)), {**instance._state.fields_cache}
+    was_new = instance._state.adding
+
+    def restore() -> None:
+        key = {name: vars(instance).get(name) for name in list_key_names(type(instance)) if was_new}
+        vars(instance).clear()
+        vars(instance).update(before | key)
+        instance._state.fields_cache.clear()
+        instance._state.fields_cache.update(related)
+        instance._state.adding &= was_new
+
+    return restore
+
+
+def _copy_containers(value: Any, depth: int = 20) -> Any:
+    if type(value) is dict and depth:
+        return {key: _copy_containers(item, depth - 1) for key, item in value.items()}
+    return [_copy_containers(item, depth - 1) for item in value] if type(value) is list and depth else value

@@ -1,0 +1,8 @@
+"""Holds the run whose code is executing. Read it through the functions in `context`, which imports this."""
+
+from __future__ import annotations
+
+from contextvars import ContextVar
+from typing import Any
+
+run_here: ContextVar[Any] = ContextVar("durable_workflow", default=None)  # a WorkflowContext, or None

@@ -1,0 +1,48 @@
+"""Finds the line of the project's code that an error or a warning should name."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable, Iterable
+from types import FrameType
+from typing import Any
+
+from django_durable import compat
+from django_durable.workflows.replay.branches import list_awaits
+from django_durable.workflows.replay.numbering import scope_here
+from django_durable.workflows.runtime.own_code import is_own_code
+
+UNKNOWN_LINE = "by an async call"
+
+
+def find_project_line(frames: Iterable[FrameType]) -> str:
+    """Return the file and line of the first frame that belongs to the project, or an empty string."""
+    for frame in frames:
+        if is_own_code(frame):
+            return f"{frame.f_code.co_filename}:{frame.f_lineno}"
+    return ""
+
+
+def find_current_line() -> str:
+    """Return the project's line that has made the current call, or that awaits it from an event loop."""
+    frames = list(compat.walk_stack(inspect.currentframe()))
+    scope = scope_here.get()
+    if scope is None or scope.runs_in is None:
+        return find_project_line(frames) or UNKNOWN_LINE
+    # Under drain(), the thread that works for the event loop has the test's own frames further up.
+    on_thread = _stop_at_thread_entry(frames)
+    awaiting = (frame for _, frame in reversed(list_awaits(scope.runs_in)))
+    return find_project_line(on_thread) or find_project_line(awaiting) or scope.line or UNKNOWN_LINE
+
+
+def _stop_at_thread_entry(frames: Iterable[FrameType]) -> Iterable[FrameType]:
+    for frame in frames:
+        if compat.get_module_name(frame) == "asgiref.sync":
+            return
+        yield frame
+
+
+def find_definition(function: Callable[..., Any]) -> str:
+    """Return the file and line at which a function is defined."""
+    code = getattr(inspect.unwrap(function), "__code__", None)
+    return repr(function) if code is None else f"{code.co_filename}:{code.co_firstlineno}"

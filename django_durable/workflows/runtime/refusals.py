@@ -1,0 +1,181 @@
+"""Stops code that breaks one of the rules of tasks, steps and workflow functions. See docs/concepts.md.
+
+A refusal is also the reason for which the execution must stop, so catching it changes nothing.
+"""
+
+from __future__ import annotations
+
+import inspect
+import threading
+from collections.abc import Coroutine
+from types import CodeType, FrameType
+from typing import Any, TypeVar
+from weakref import ref
+
+from django_durable import compat
+from django_durable.exceptions import (
+    AnotherThread,
+    NeedsStep,
+    NeedsWorkflow,
+    NeverAwaited,
+    OutsideWorkflow,
+    RuleViolation,
+)
+from django_durable.payloads.lazy_instances import owner_here
+from django_durable.registry import Call, StepDeclaration
+from django_durable.workflows.instances.attempt import AttemptInstances
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current_task_run,
+    current_workflow,
+    enclosing_workflow,
+    step_here,
+)
+from django_durable.workflows.runtime.lines import find_current_line, find_project_line
+from django_durable.workflows.runtime.own_code import is_own_code
+from django_durable.workflows.state.activity import AwaitableCall
+
+C = TypeVar("C", bound=Coroutine[Any, Any, Any])
+
+CALLER_OF_BODIES = "django_durable.workflows.body"
+THREAD_POOLS = ("concurrent.futures", "multiprocessing.pool")
+# No replay depends on a log line. The other two query only while their cache is empty, which no test could be
+# relied on to meet.
+MAY_USE_DATABASE = {"logging", "django.contrib.contenttypes.models", "django.contrib.sites.models"}
+
+NOT_IN_TASK = (
+    "a task records nothing, and always starts at its first line. Declare it with @workflow instead of @task."
+)
+OR_CALL = " If each attempt of the task may repeat the step, write {}.call() instead."
+NO_UNDO = "its undo would never execute. Call it from the workflow function."
+NO_KEY = (
+    "a repeat would get another idempotency key. Call it from the workflow function, or pass it an "
+    "idempotency_key."
+)
+
+sync_bodies: dict[int, WorkflowContext] = {}  # the runs whose sync body is executing, by thread id
+
+
+def refuse(context: WorkflowContext, error: RuleViolation) -> BaseException:
+    """Stop the run's code, and fail the current attempt of a step, if any. Return the exception to raise."""
+    if isinstance(attempt := owner_here.get(), AttemptInstances):
+        attempt.refusal = error
+    return context.stop.set(error)
+
+
+class DatabaseSeal:
+    """Keeps a workflow function from querying, and from using more of a model instance than its key."""
+
+    def __init__(self, context: WorkflowContext) -> None:
+        self._context = context
+
+    def check(self, action: str) -> None:
+        """Raise NeedsStep, unless the action comes from code that may use the database anywhere."""
+        modules = map(compat.get_module_name, compat.walk_stack(inspect.currentframe()))
+        if MAY_USE_DATABASE.isdisjoint(modules):
+            raise refuse(self._context, NeedsStep(self._context.run.name, action, find_current_line()))
+
+
+def required(call: str) -> WorkflowContext:
+    """Return the context of the current workflow function, which `call` needs, or raise an error."""
+    if (context := current_workflow()) is not None:
+        return context
+    check_not_in_task(f"called {call}")
+    step = step_here.get()
+    instead = f"step {step.name!r} calls it: do that between two steps instead" if step else ""
+    raise OutsideWorkflow(call, instead=instead)
+
+
+def check_not_in_task(action: str, advice: str = "") -> None:
+    """Raise NeedsWorkflow if the caller is a task. `action` says what it has done."""
+    if (context := current_task_run()) is not None:
+        caller = f"task {context.run.name!r}"
+        raise refuse(context, NeedsWorkflow(caller, action, find_current_line(), NOT_IN_TASK + advice))
+
+
+def check_unrecorded_step(step: StepDeclaration, call: Call, *, may_repeat: bool) -> None:
+    """Raise NeedsWorkflow if a task or another step may not make this call, which would have no record."""
+    outer, context = step_here.get(), enclosing_workflow()
+    if outer is None or context is None:
+        return
+    action = f"called {step.title}"
+    lacks_key = step.lacks_idempotency_key(*call)
+    if not may_repeat:
+        name = getattr(step.function, "__name__", step.name)
+        check_not_in_task(action, "" if step.undo or lacks_key else OR_CALL.format(name))
+    if (step.undo or lacks_key) and not context.run.is_lenient:
+        caller = f"{'task' if outer.is_task else 'step'} {outer.name!r}"
+        reason = NO_UNDO if step.undo else NO_KEY
+        raise refuse(context, NeedsWorkflow(caller, action, find_current_line(), reason))
+
+
+def check_thread() -> None:
+    """Refuse a call from a thread that knows of no run, if a workflow function is waiting for that thread."""
+    if not sync_bodies or enclosing_workflow() is not None:
+        return
+    thread = threading.current_thread()
+    if thread is threading.main_thread() or thread.name.startswith("durable-"):
+        return
+    # Python doesn't record who started a thread, so look for a workflow function that is waiting for one.
+    frames = compat.get_thread_frames()
+    waiting = {thread_id: caller for thread_id, each in frames.items() if (caller := _find_waiter(each))}
+    if len(waiting) == 1:  # Otherwise this thread may belong to another run.
+        [(thread_id, caller)] = waiting.items()
+        context = sync_bodies.get(thread_id)
+        if caller == CALLER_OF_BODIES and context is not None and not context.run.is_lenient:
+            line = find_project_line(compat.walk_stack(frames[thread_id]))
+            raise refuse(context, AnotherThread(context.run.id, context.run.name, line))
+
+
+def _find_waiter(innermost: FrameType | None) -> str | None:
+    """If a call stack shows the project's code waiting for a thread, return our module that has called it."""
+    waits = is_project = False
+    for frame in compat.walk_stack(innermost):
+        module = frame.f_globals.get("__name__", "")
+        if module.startswith("django_durable."):
+            return module if is_project else None
+        if module.startswith(THREAD_POOLS) or frame.f_code.co_qualname in ("Thread.start", "Thread.join"):
+            waits = True
+        is_project = is_project or (waits and is_own_code(frame))
+    return None
+
+
+def expect_await(context: WorkflowContext, title: str, coroutine: C) -> C:
+    """Track the coroutine of a durable call, in order to stop the run if it is never awaited."""
+    calls = context.activity.unawaited
+    while calls and not _is_unawaited(calls[-1]):
+        calls.pop()
+    frame = inspect.currentframe()
+    while frame is not None and not is_own_code(frame):
+        frame = frame.f_back
+    # Every call pays for this, so the line number is only worked out for an error.
+    place = None if frame is None else (frame.f_code, frame.f_lasti)
+    calls.append(AwaitableCall(coroutine, title, place))
+    return coroutine
+
+
+def check_awaited(context: WorkflowContext, *, has_ended: bool) -> None:
+    """Stop the workflow function if it has made a durable call that it never awaited.
+
+    If the function hasn't ended, only the coroutines that it has discarded count. It may still await the
+    others.
+    """
+    tracked = context.activity.unawaited
+    calls = [(ref(call.coroutine), call.title, call.place) for call in filter(_is_unawaited, tracked)]
+    tracked.clear()
+    for coroutine, title, place in calls:
+        if (has_ended or coroutine() is None) and not context.run.is_lenient:
+            refuse(context, NeverAwaited(context.run.name, title, _describe_place(place)))
+            return
+
+
+def _is_unawaited(call: AwaitableCall) -> bool:
+    return inspect.getcoroutinestate(call.coroutine) == inspect.CORO_CREATED
+
+
+def _describe_place(place: tuple[CodeType, int] | None) -> str:
+    """Return the file and line of the instruction at this offset in a function's code."""
+    if place is None:
+        return ""
+    code, offset = place
+    return f"{code.co_filename}:{next(line for _, end, line in code.co_lines() if offset < end)}"
