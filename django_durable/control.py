@@ -2,7 +2,7 @@
 
 A command such as `cancel()` takes one or more run ids or handles. It changes the runs whose status allows the
 change, and returns their ids. Given a single run, it raises WorkflowNotFound or TransitionRefused rather than
-skipping it. Inside a workflow function, each command is a recorded step. A task without steps or waits can
+skipping it. Inside a workflow function, each command is a recorded step. A task can
 use all of these functions as a view does.
 
 The async variants have names that begin with `a`, such as `acancel()`.
@@ -126,12 +126,23 @@ def set_delay(
 ) -> list[str]:
     """Reschedule runs that have yet to start, or whose step is waiting for its next attempt.
 
+    `delay=0` also starts a task or step that was refused for breaking a rule.
+
     Example::
 
         control.set_delay("order-42", delay=timedelta(hours=2))
     """
     options = Options(delay=delay, run_at=run_at)
     return _change("set_delay", ids, commands.postpone, options=options)
+
+
+def accept_arguments(ids: Runs) -> list[str]:
+    """Let runs that have stopped with `ArgumentsChanged` continue with the new arguments.
+
+    The step doesn't execute again, so its recorded results stand. A call of it that had begun but not
+    finished is attempted with the new arguments and the same idempotency key.
+    """
+    return _change("accept_arguments", ids, commands.accept)
 
 
 def set_priority(ids: Runs, priority: int) -> list[str]:
@@ -378,6 +389,7 @@ arewind = twin(rewind)
 afork = twin(fork)
 adelete = twin(delete)
 aset_delay = twin(set_delay)
+aaccept_arguments = twin(accept_arguments)
 aset_priority = twin(set_priority)
 aset_attributes = twin(set_attributes)
 alist_workflows = twin(list_workflows)
@@ -401,7 +413,9 @@ __all__ = [
     "Reason",
     "RecordedStep",
     "Replay",
+    "aaccept_arguments",
     "acancel",
+    "accept_arguments",
     "acounts",
     "adelete",
     "aevents",

@@ -31,13 +31,14 @@ from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.row_keys import build_row_keys
 from django_durable.runs.reasons.causes import format_error_type
 from django_durable.runs.stats import IsRetryingStep, has_status
+from django_durable.runs.stops import format_mark
 
 MAX_QUEUES = 1000  # queues in which a deduplication id is searched
 INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
 # These reveal payloads, so they need the permission to view them.
 IN_PAYLOADS = ("argument", "text", "anywhere")
 SCANNED = ("name", "queue", "error", "contains", *IN_PAYLOADS)
-KINDS = (*INDEXED, "attribute", "about", *SCANNED)
+KINDS = (*INDEXED, "attribute", "about", "stopped", *SCANNED)
 UPPERCASE_UUID = re.compile(r"[0-9A-F][0-9A-F-]{7,35}")
 
 SEARCHED_CHARACTERS = 1000  # how much of the arguments and of the error a search reads
@@ -130,6 +131,8 @@ def _build_search(kind: str, text: str, using: str) -> Q:
             return has_error(text)
         case "about":
             return is_about([text])
+        case "stopped":
+            return Q(status=Status.DELAYED, error__contains=format_mark(text))
         case "attribute":
             return has_attribute(text)
         case "argument":

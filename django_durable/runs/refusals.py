@@ -32,6 +32,7 @@ class RunFacts(NamedTuple):
     undo_status: str | None  # None if no undo has been enqueued yet, or if it has been deleted
     awaits_turn: bool
     is_backing_off: bool
+    has_changed_arguments: bool
     # The remaining fields are loaded only for forking a run, rewinding it or starting it again.
     first_step_with_undo: int | None
     last_child_to_undo: int | None  # the last step that started a run whose undo has yet to succeed
@@ -65,6 +66,7 @@ class RefusalCause(StrEnum):
     SELECTION = "selection"
     AWAITS_TURN = "held"
     NOT_BACKING_OFF = "not_backing_off"
+    SAME_ARGUMENTS = "same_arguments"
 
 
 Refusal = Status | RefusalCause
@@ -125,6 +127,9 @@ WORDINGS = {
     RefusalCause.NOT_BACKING_OFF: Wording(
         gettext_noop("not waiting for a retry"), gettext_noop("it is not waiting for its next attempt")
     ),
+    RefusalCause.SAME_ARGUMENTS: Wording(
+        gettext_noop("without changed arguments"), gettext_noop("it has not stopped at changed arguments")
+    ),
 }
 
 
@@ -151,6 +156,7 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None
         RefusalCause.SELECTION: verb == "again" and run.has_selection,
         RefusalCause.AWAITS_TURN: verb in ("start_now", "retry_now") and run.awaits_turn,
         RefusalCause.NOT_BACKING_OFF: verb == "retry_now" and not run.is_backing_off,
+        RefusalCause.SAME_ARGUMENTS: verb == "accept" and not run.has_changed_arguments,
     }
     return next((obstacle for obstacle, applies in obstacles.items() if applies), None)
 

@@ -18,6 +18,7 @@ from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models import WorkflowStatus
 from django_durable.runs.commands import postpone
+from django_durable.runs.stops import MARK
 from django_durable.signals import workflow_enqueued
 from django_durable.testing.draining import Drain, EndlessDrain
 from django_durable.workflows.runtime.hooks import Observer, is_draining, is_eager, observers
@@ -25,7 +26,7 @@ from django_durable.workflows.runtime.hooks import Observer, is_draining, is_eag
 ENQUEUES = {"enqueue()", "enqueue_by_name()", "enqueue_many()", "run_now()", "start()"}
 # These calls can make an existing run ready.
 WAKES = {"send()", "send_many()", "shift()", "set_delay()", "unpause()", "unpause_workflows()"}
-WAKES |= {"cancel()", "fork()", "resume()", "retry()", "rewind()"}
+WAKES |= {"cancel()", "fork()", "resume()", "retry()", "rewind()", "accept_arguments()"}
 MAX_SKIPS = 200  # how many delays in a row are skipped
 ENDLESS = (
     f"Eager mode skipped {MAX_SKIPS} delays in a row, and jobs are still delayed. If a job always enqueues "
@@ -145,5 +146,5 @@ def _as_test_transaction() -> Iterator[None]:
 def _skip_delays(ids: set[str], using: str) -> int:
     """Remove the remaining delay of each delayed run in `ids`, and return how many runs were changed."""
     runs = WorkflowStatus.objects.using(using).filter(pk__in=ids, status=Status.DELAYED)
-    delayed = list(runs.values_list("id", flat=True))
+    delayed = list(runs.exclude(error__contains=MARK).values_list("id", flat=True))  # It would stop again.
     return len(postpone(delayed, options=Options(delay=0), using=using).changed) if delayed else 0

@@ -12,6 +12,7 @@ from django_durable.admin.runs.actions import COMMANDS
 from django_durable.models import Executor, Limit, Queue, Schedule, WorkflowStatus
 from tests.admin.runs import back_off, run_in
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
+from tests.support.stopped_runs import stop_at_changed_arguments
 
 pytestmark = pytest.mark.django_db
 
@@ -21,6 +22,7 @@ COMMANDED = {
     "resume": Status.CANCELLED,
     "retry_now": Status.WAITING,
     "start_now": Status.DELAYED,
+    "accept": Status.DELAYED,
     "fork": Status.SUCCESS,
     "rewind": Status.SUCCESS,
     "cancel": Status.ENQUEUED,
@@ -54,14 +56,17 @@ def test_the_permission_tests_cover_every_run_action():
 @pytest.mark.parametrize("user", USERS)
 @pytest.mark.parametrize("name", COMMANDED)
 def test_a_run_action_requires_its_permission_and_a_post_request(client, user, name):
-    run = run_in(COMMANDED[name], does=back_off if name == "retry_now" else None)
+    if name == "accept":
+        (run,) = stop_at_changed_arguments()
+    else:
+        run = run_in(COMMANDED[name], does=back_off if name == "retry_now" else None)
     before = list(WorkflowStatus.objects.values())
     log_in(client, user, COMMANDS[name].permission)
-    one = reverse("admin:durable_workflowstatus_do", args=[run.pk, name])
+    one = reverse("admin:durable_workflowstatus_do", args=[run.id, name])
     allowed = 200 if user in ("holder", "superuser") else 302 if user == "nobody" else 403
-    asks = name in ("cancel", "fork", "rewind")
+    asks = name in ("accept", "cancel", "fork", "rewind")
     assert client.get(one).status_code == (allowed if asks or user in ("nobody", "staff") else 405)
-    all_of_them = reverse("admin:durable_workflowstatus_ask", args=[name], query={"q": run.pk})
+    all_of_them = reverse("admin:durable_workflowstatus_ask", args=[name], query={"q": run.id})
     assert client.get(all_of_them).status_code == allowed
     assert list(WorkflowStatus.objects.values()) == before
     for address in (one, all_of_them):

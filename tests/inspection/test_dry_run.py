@@ -10,10 +10,9 @@ from django.core.management import CommandError, call_command
 from django.db import transaction
 from django.db.models.functions import Now
 
-from django_durable import Cancel, Fail, Snooze, control, gather, recv, sleep, step, wait_first, workflow
+from django_durable import Cancel, Fail, Snooze, control, gather, recv, sleep, step, wait_first
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import AppVersion, Queue, WorkflowStatus
-from django_durable.testing import drain
 from tests.support.replays import (
     _nothing_ran_yet,
     deploy,
@@ -145,16 +144,19 @@ def locks():
 
 
 @pytest.mark.parametrize("body", [writes, writes_and_goes_on, locks])
-def test_a_write_outside_a_step_is_reported_and_changes_nothing(body):
-    run = recorded(body)
+@pytest.mark.parametrize("is_strict", [True, False], ids=["strict", "lenient"])
+def test_a_write_outside_a_step_is_reported_and_changes_nothing(body, is_strict):
+    run = recorded(lambda: [first(), recv()])
+    WorkflowStatus.objects.update(is_strict=is_strict)
+    deploy(body)
     before = list(Group.objects.values())
-    with pytest.raises(CommandError, match=r"call 1 .* writes"):
+    with pytest.raises(CommandError, match=r"test_dry_run.py:\d+" if is_strict else r"call 1 .* writes"):
         replay(run)
     assert list(Group.objects.values()) == before
     Group.objects.create(name="the transaction around it goes on")
 
 
-def test_a_dry_run_allows_database_reads_outside_a_step_and_runs_no_commit_callbacks(
+def test_a_dry_run_lets_a_lenient_run_read_outside_a_step_and_runs_no_commit_callbacks(
     django_capture_on_commit_callbacks,
 ):
     told = []
@@ -164,24 +166,26 @@ def test_a_dry_run_allows_database_reads_outside_a_step_and_runs_no_commit_callb
         transaction.on_commit(lambda: told.append("committed"))
         return Group.objects.count()
 
-    run = recorded(reads)
-    told.clear()
+    run = recorded(lambda: first() and 0)
+    WorkflowStatus.objects.update(is_strict=False)
+    deploy(reads)
     with django_capture_on_commit_callbacks(execute=True):
         assert "1 of 1 calls replayed" in replay(run)
     assert told == []
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_write_outside_a_step_is_reported_in_an_async_workflow():
-    @workflow(name="replayed")
+@pytest.mark.parametrize(("is_strict", "told"), [(True, "outside a step"), (False, "INSERT INTO")])
+def test_a_write_outside_a_step_is_reported_in_an_async_workflow(is_strict, told):
     async def writes():
         await Group.objects.acreate(name=f"group {await Group.objects.acount()}")
 
-    run = writes.enqueue()
-    drain()
-    with pytest.raises(CommandError, match="INSERT INTO"):
+    run = recorded(lambda: recv())
+    WorkflowStatus.objects.update(is_strict=is_strict)
+    deploy(writes)
+    with pytest.raises(CommandError, match=told):
         call_command("durable_replay", run.id)
-    assert Group.objects.count() == 1
+    assert Group.objects.count() == 0
 
 
 def test_a_waiting_run_replays_up_to_its_wait():

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
 import json
 from dataclasses import dataclass
 from io import StringIO
@@ -17,6 +18,7 @@ from django_durable.tasks import task
 from django_durable.testing import drain
 from tests.factories import ExecutorFactory
 from tests.support.declarations import undeclare
+from tests.support.stopped_runs import declare_with_undo
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
@@ -102,7 +104,10 @@ def test_runs_with_the_same_mismatch_are_reported_together_even_if_it_is_at_diff
         (lambda: patch("new"), "continues with 'charge', but the code ends"),
         (lambda: [patch("new"), {}["key"]], "continues with 'charge', but the code raises KeyError"),
         (lambda: [patch("new"), charge(), {}["key"]], "waiting, but the code raises KeyError"),
-        (lambda: [patch("new"), StepOutput.objects.update(attempts=2)], "writes to the database"),
+        (
+            lambda: [patch("new"), StepOutput.objects.update(attempts=2)],
+            "queried the database outside a step",
+        ),
         (lambda customer: None, "'customer'"),
     ],
 )
@@ -114,6 +119,40 @@ def test_mismatches_are_grouped_by_kind(changed, told):
     ((count, cause),) = causes()
     assert (count, told in cause) == (2, True)
     assert control.replay(runs[0].id).cause == cause
+
+
+def test_changed_arguments_are_a_mismatch_that_names_the_step_and_the_line():
+    greet = step(name="greet")(lambda text: None)
+    order = deploy(lambda: [greet("Helo"), recv()])
+    run, _other = order.enqueue(), order.enqueue()
+    drain()
+    changed = deploy(lambda: [greet("Hello"), recv()])
+    line = f"{__file__}:{inspect.getsourcelines(changed)[1]}"
+    assert causes() == [(2, f"the code calls 'greet' with other arguments ({line})")]
+    with pytest.raises(CommandError, match=f"'greet' .{line}"):
+        call_command("durable_replay", run.id, stdout=StringIO())
+
+
+@pytest.mark.parametrize("is_added", [True, False], ids=["added", "removed"])
+@pytest.mark.parametrize("rest", [lambda: recv(timeout=60), lambda: None], ids=["before a wait", "last"])
+def test_an_added_or_removed_task_is_named(settings, is_added, rest):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    versions = [lambda: recv(timeout=60), lambda: [notify.enqueue("ada@example.org"), recv(timeout=60)]]
+    deploy(versions[not is_added]).enqueue()
+    drain()
+    deploy(versions[1] if is_added else rest)
+    (cause,) = (cause for _runs, cause in causes("--name", "order"))
+    assert repr(notify.module_path) in cause
+
+
+def test_a_run_that_broke_a_rule_before_its_first_call_is_replayed():
+    child = deploy(lambda: StepOutput.objects.count(), "child")
+    declare_with_undo(lambda: child()).enqueue()
+    drain()
+    ((_runs, cause),) = causes()
+    assert f"'child' queried the database outside a step ({__file__}:" in cause
+    deploy(lambda: charge(), "child")
+    assert causes() == []
 
 
 def test_the_arguments_of_queued_runs_are_checked_without_calling_the_workflow():

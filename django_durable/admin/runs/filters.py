@@ -80,6 +80,7 @@ SEARCH_WORDS = {
     "key": gettext_lazy("deduplication id '%(term)s'"),
     "partition": gettext_lazy("partition key '%(term)s'"),
     "limit": gettext_lazy("limit key '%(term)s'"),
+    "stopped": gettext_lazy("stopped at '%(term)s'"),
     "attribute": gettext_lazy("attribute %(term)s"),
     "argument": gettext_lazy("argument %(term)s"),
     "anywhere": gettext_lazy("attribute, argument or text '%(term)s'"),
@@ -193,7 +194,9 @@ class ChosenRuns:
 
     def rows(self, using: str) -> QuerySet[Any]:
         """Return the runs that match the filters and haven't changed since they were selected."""
-        return self.filter(WorkflowStatus.objects.using(using).filter(updated_at__lte=self.at))
+        # Workers keep trying a stopped run, which updates it although it stops at the same place again.
+        column = "created_at" if self.filters.get("q", "").startswith("stopped:") else "updated_at"
+        return self.filter(WorkflowStatus.objects.using(using).filter(Q((f"{column}__lte", self.at))))
 
     def filter(self, rows: QuerySet[Any]) -> QuerySet[Any]:
         """Apply the filters to `rows`. A value that PostgreSQL cannot store matches nothing."""
@@ -246,7 +249,7 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
     slow = (filters.keys() | {kind}) & {*SCANNED, *CHEAP}
     if error and ":" not in error and slow <= {"error", *CHEAP}:
         return None  # The cause has an index, so a retry of all runs with one error leaves none out.
-    is_indexed = filters.keys() & FOUND_BY_INDEX or kind in (*INDEXED, "attribute", "about")
+    is_indexed = filters.keys() & FOUND_BY_INDEX or kind in (*INDEXED, "attribute", "about", "stopped")
     is_active = STATUSES_OF_LABELS.get(status or "", {status}) <= ACTIVE
     if not slow or is_indexed or is_active or (status == Status.ERROR and "name" in filters):
         return None

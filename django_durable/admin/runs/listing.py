@@ -23,10 +23,12 @@ if TYPE_CHECKING:
     from django_durable.admin.runs.changelist import BoundedList, ListedRun
 
 
-def _applies_to_list(command: RunCommand, status: str) -> bool:
-    """Return whether a list with this status filter can contain runs that the command applies to."""
+def _applies_to_list(command: RunCommand, status: str, search: str) -> bool:
+    """Return whether a list with these filters can contain runs that the command applies to."""
     from django_durable.admin.runs.filters import STATUSES_OF_LABELS
 
+    if command.name == "accept":
+        return search.startswith("stopped:")
     if command.name == "retry_now":
         return status in (RETRYING, EXTRA_ATTEMPT)
     if command.name == "start_now" and status == RETRYING:
@@ -97,7 +99,7 @@ class RunListAdmin(ReadOnlyAdmin):
                 (command.label, self.question_url(request, command, context["cl"].shown_search))
                 for command in COMMANDS.values()
                 if may(request, command.permission)
-                and _applies_to_list(command, request.GET.get("status", ""))
+                and _applies_to_list(command, request.GET.get("status", ""), context["cl"].shown_search)
             ]
         return response
 

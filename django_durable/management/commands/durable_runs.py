@@ -1,4 +1,4 @@
-"""List, inspect, cancel, resume, retry, rewind, fork, delete, export and import runs."""
+"""List, inspect, change, export and import runs."""
 
 from __future__ import annotations
 
@@ -45,6 +45,7 @@ VERBS = {
     "cancel": ("cancelled", "cancel unfinished or quarantined runs"),
     "resume": ("resumed", "resume cancelled and quarantined runs (for a paused queue, see durable_queues)"),
     "retry": ("retried", "retry workflows from the step that failed, and tasks from their first line"),
+    "accept": ("accepted", "accept the new arguments of runs that have stopped with ArgumentsChanged"),
     "rewind": ("rewound", "execute finished runs again from a given step"),
     "fork": ("forked", "start copies that continue from a given step"),
     "delete": ("deleted", "delete finished runs and their history"),
@@ -148,6 +149,8 @@ class Command(DurableCommand):
             return
         if count and verb == "delete":
             self.confirm(f"Permanently delete {pluralize(count, 'run')}, including the history?", options)
+        elif count and verb == "accept":
+            self.confirm(f"{commands.ACCEPTING}\nAccept the arguments of {pluralize(count, 'run')}?", options)
         elif chosen.undone:
             self.confirm(f"Cancel {pluralize(count, 'run')}? {undone}.", options)
         elif count and has_warned:
@@ -194,7 +197,9 @@ class Command(DurableCommand):
 def _change_batch(verb: str, ids: list[str], using: str, options: dict[str, Any]) -> BatchResult:
     more = {name: options[name] for name in PARAMETERS.get(verb, ())}
     if len(options["ids"]) == 1:  # A user who names one run gets the full reason if it can't be changed.
-        return BatchResult(getattr(control, verb)(ids, **more), [])
+        return BatchResult(
+            getattr(control, "accept_arguments" if verb == "accept" else verb)(ids, **more), []
+        )
     command = getattr(commands, verb)
     return apply_to_batch(verb, lambda part: command(part, using=using, **more).changed, ids, using)
 

@@ -124,6 +124,11 @@ def _describe_problem(problem: Problem) -> str:
     elif problem.cause == Cause.WORKFLOW_PAUSED:
         name = shlex.quote(str(problem.workflow))
         todo = f"the pause lasts until `manage.py durable_workflows resume {name}`."
+    elif problem.group:
+        filters = "--name {} --search {}".format(*map(shlex.quote, problem.group))
+        todo += (
+            f" Use `manage.py durable_runs {'accept' if problem.command == 'accept' else 'list'} {filters}`."
+        )
     return " ".join(filter(None, [problem.text, affected, capfirst(todo)]))
 
 

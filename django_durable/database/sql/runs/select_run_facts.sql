@@ -12,6 +12,7 @@ SELECT w.id, w.name, w.status, w.headers ->> 'follows', {{has_undo}}, {{undo_sta
         ) IS NOT NULL
         ELSE false
     END,
+    CASE WHEN w.status = 'DELAYED' THEN {{has_changed_arguments}} END IS TRUE,
     CASE WHEN %(starts_over)s AND w.headers ? 'undo' THEN (
         SELECT min(u.step) FROM durable_undo AS u WHERE u.workflow_id = w.id
     ) END,
