@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import inspect
 import re
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from difflib import get_close_matches
 from typing import Any
 
@@ -131,3 +132,9 @@ def check_option_names(decorator: str, given: Mapping[str, Any], known: Collecti
     if given:
         name = next(iter(given))
         raise TypeError(f"@{decorator} has no option {name!r}{suggestion(name, known)}")
+
+
+def find_definition(function: Callable[..., Any]) -> str:
+    """Return the file and line at which a function is defined."""
+    code = getattr(inspect.unwrap(function), "__code__", None)
+    return repr(function) if code is None else f"{code.co_filename}:{code.co_firstlineno}"

@@ -37,7 +37,6 @@ from django_durable.payloads import serializer
 from django_durable.payloads.model_references import ReferencePickler
 from django_durable.registry import REUSE, Call, Limits, StepDeclaration
 from django_durable.workflows.faults import Fault, blame_process, report_outage
-from django_durable.workflows.instances.attempt import call_with_instances
 from django_durable.workflows.processes import fork_server
 from django_durable.workflows.processes.channel import (
     ChannelMessage,
@@ -46,7 +45,7 @@ from django_durable.workflows.processes.channel import (
     Kind,
     Target,
 )
-from django_durable.workflows.processes.process import bind_step, convert_soft_timeout
+from django_durable.workflows.processes.process import bind_step, call_with_instances, convert_soft_timeout
 from django_durable.workflows.processes.process_pool import EXIT_TIMEOUT, pool
 from django_durable.workflows.processes.supervision import Exit
 from django_durable.workflows.replay.branches import CHECK_INTERVAL

@@ -1,8 +1,8 @@
 """Keeps a retry from repeating the items that a loop has finished after one of them had failed.
 
-A retry repeats every call since the failed one, because those may have depended on its error. If they include
-successful calls of the step that failed, the run stores their digests, and its retry refuses to make them.
-Calls in an `except` block don't count, because they belong to the failure.
+A retry repeats the calls since the failed one, because those may have depended on its error. If they include
+successful calls of the step that failed, the run stores their hashes, and its retry refuses to make them
+again. Calls in an `except` block don't count, because they belong to the failure.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from django_durable.core.header_keys import FINISHED_HEADER
 from django_durable.core.run import Run
 from django_durable.registry import Call
 from django_durable.runs.checkpoints import FailureOrigin
-from django_durable.workflows.replay.digests import build_digest
 from django_durable.workflows.replay.failures import Failures, Kind
+from django_durable.workflows.replay.kept_calls import CallSummary
 
 
 class FinishedCalls:
@@ -27,31 +27,32 @@ class FinishedCalls:
         self._failures = failures
         self._has_stored = FINISHED_HEADER in run.headers
         self._names: dict[int, str] = {}  # by step number
-        self._after_failure: dict[int, str] = {}  # the digests of the calls since the first error
+        self._after_failure: dict[int, str] = {}  # the hashes of the calls since the first error
 
-    def note(self, number: int, name: str, call: Call) -> bool:
-        """Note a call of a step. Return whether it has succeeded before a retry dropped its record."""
+    def note(self, number: int, name: str, call: Call, *, is_recorded: bool) -> bool:
+        """Note a call of a step. Return whether it has succeeded before, although it has no record now."""
         self._names[number] = name
-        if not (self._has_stored or self._failures.events) or self._failures.is_cause_of(sys.exception()):
+        if not (self._has_stored or self._failures.has_errors) or self._failures.is_cause_of(sys.exception()):
             return False
-        args, kwargs = call
-        digest = build_digest(self._run.id, 0, ((name, *args), kwargs))
-        if digest is not None and self._failures.has_errors:
-            self._after_failure[number] = digest
-        return digest in self._stored
+        hashes = list(CallSummary.of(name, call).iter_hashes(self._run.id))
+        if self._failures.has_errors:
+            self._after_failure[number] = hashes[0]
+        if is_recorded:  # The retry has kept it, so an equal call is a further one.
+            self._stored.difference_update(hashes)
+        return not self._stored.isdisjoint(hashes)
 
-    def list_dropped(self, origin: FailureOrigin) -> list[str]:
-        """Return the digests to store for a retry, or an empty list if there are no new ones."""
+    def list_hashes(self, origin: FailureOrigin) -> list[str]:
+        """Return the hashes to store for a retry, or an empty list if there are no new ones."""
         ends = [each for each in self._failures.events if each.kind in (Kind.FAILURE, Kind.CANCELLED_CALL)]
         unfinished = {number for each in ends for number in each.numbers}
-        failed = {self._names.get(number) for number in unfinished.intersection(origin.steps)}
-        dropped = {
-            digest
-            for number, digest in self._after_failure.items()
-            if number >= origin.then or number in origin.steps
-            if number not in unfinished and self._names[number] in failed
+        failed = unfinished.intersection(origin.steps).intersection(self._names)
+        names, first = {self._names[number] for number in failed}, min(failed, default=0)
+        finished = {
+            hashed
+            for number, hashed in self._after_failure.items()
+            if number > first and number not in unfinished and self._names[number] in names
         }
-        return sorted(dropped | self._stored) if dropped else []
+        return sorted(finished | self._stored) if finished else []
 
     @cached_property
     def _stored(self) -> set[str]:

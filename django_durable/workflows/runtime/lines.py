@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from types import FrameType
-from typing import Any
 
 from django_durable import compat
 from django_durable.workflows.replay.branches import list_awaits
@@ -40,9 +39,3 @@ def _stop_at_thread_entry(frames: Iterable[FrameType]) -> Iterable[FrameType]:
         if compat.get_module_name(frame) == "asgiref.sync":
             return
         yield frame
-
-
-def find_definition(function: Callable[..., Any]) -> str:
-    """Return the file and line at which a function is defined."""
-    code = getattr(inspect.unwrap(function), "__code__", None)
-    return repr(function) if code is None else f"{code.co_filename}:{code.co_firstlineno}"
