@@ -47,6 +47,9 @@ BATCH_POSITION = "durable.batches:"  # the position of in_batches(), followed by
 
 # The key of the stream that holds a run's log lines. A project's own keys can't begin with a space.
 LOG_STREAM = " durable.log"
+SALT_STREAM = " durable.salt"  # See `workflows.calls.task_effects`.
+# The step of a task's events and stream entries, so that a rewind or a fork from the start discards them.
+TASK_STEP = 1
 
 
 def build_record_name(call: str) -> str:

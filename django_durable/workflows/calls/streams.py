@@ -16,8 +16,14 @@ from django_durable.payloads import serializer
 from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import POLL_BACKOFF, wait_for
+from django_durable.workflows.calls.task_effects import TaskEffects
 from django_durable.workflows.replay.records import DurableCall, Operation, Pause, at_once
-from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, enclosing_workflow
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    current_task_run,
+    current_workflow,
+    enclosing_workflow,
+)
 from django_durable.workflows.runtime.driver import adrive, drive
 from django_durable.workflows.runtime.refusals import required
 
@@ -60,7 +66,12 @@ def _append(
 
     def write_from_step() -> None:
         with context.journal.joining() as join:
-            check(join(base.build_unrecorded_change(context, "insert_stream_value", params)))
+            rows = join(base.build_unrecorded_change(context, "insert_stream_value", params))
+        # If an earlier attempt of a task has closed the stream, its readers have had all of its values.
+        if current_task_run() is None or key in TaskEffects.of(context).closed_streams:
+            check(rows)
+        elif name == CLOSE_STREAM:
+            TaskEffects.of(context).closed_streams.add(key)
 
     if current_workflow() is None:
         return at_once(write_from_step)

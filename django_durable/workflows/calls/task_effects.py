@@ -13,11 +13,14 @@ from collections import Counter
 from collections.abc import Sequence
 from weakref import WeakKeyDictionary
 
-from django.db import connections
+from django.db import transaction
+from django.db.models.functions import Now
 
 from django_durable.core import formats
-from django_durable.core.header_keys import FORMAT_HEADER, SALT_HEADER
+from django_durable.core.header_keys import FORMAT_HEADER
+from django_durable.core.record_names import SALT_STREAM, TASK_STEP
 from django_durable.exceptions import NotSerializable
+from django_durable.models import StreamEntry
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
 from django_durable.runs.fingerprints import dump_call, hash_text, normalize_call
@@ -38,9 +41,9 @@ class TaskEffects:
         self._journal = context.journal
         self._seen: Counter[str] = Counter()
         self._earlier = EarlierCalls(context.journal)
-        stored = json.loads(context.run.headers).get(SALT_HEADER)
-        self._is_salt_stored = stored is not None
-        self._salt = secrets.token_hex(16) if stored is None else serializer.decode(*stored)
+        self._salt = secrets.token_hex(16)
+        self._is_salt_committed = False
+        self.closed_streams: set[str] = set()  # the keys of those that this attempt has closed
 
     @classmethod
     def of(cls, context: WorkflowContext) -> TaskEffects:
@@ -57,7 +60,7 @@ class TaskEffects:
         ids = []
         for call in calls:
             text = _dump(call)
-            earlier = text and self._journal.run.is_lenient and self._earlier.find_run(name, text)
+            earlier = None if text is None else self._earlier.find_run(name, text)
             ids.append(earlier or self._identify(first_name, _normalize(call, text)))
         return ids
 
@@ -81,16 +84,32 @@ class TaskEffects:
             return hash_text(f"{call} {self._seen[call]}", None)[:ID_LENGTH]
 
     def _store_salt(self) -> None:
-        if self._is_salt_stored:
+        """Store the salt together with the first effect, or read the one of an earlier attempt.
+
+        It has a row of its own, because a transaction of the task may last long and mustn't lock the run.
+        """
+        if self._is_salt_committed:
             return
+        using, tag = self._journal.host.writer.using, serializer.own().tag
         # If the project encrypts its payloads, nobody must be able to confirm a guess at them by their ids.
-        tag = serializer.own().tag
-        salt = [serializer.encode(self._salt, "the salt", tag), tag]
-        headers = json.dumps({SALT_HEADER: salt, FORMAT_HEADER: formats.current()})
-        with self._journal.joining() as write:
-            write(Change(self._journal.run.fence, "update_added_headers", {"headers": headers}))
-        # The task's transaction may still be rolled back.
-        self._is_salt_stored = not connections[self._journal.host.writer.using].in_atomic_block
+        value = serializer.encode(self._salt, "the salt", tag)
+        entry, _ = StreamEntry.objects.using(using).get_or_create(
+            workflow_id=self._journal.run.id,
+            key=SALT_STREAM,
+            position=0,
+            defaults={"step": TASK_STEP, "value": value, "serialization": tag, "written_at": Now()},
+        )
+        self._salt = serializer.decode(str(entry.value), entry.serialization)
+        transaction.on_commit(self._require_format, using=using)
+
+    def _require_format(self) -> None:
+        """Keep the task from the workers of 0.11.0, which would repeat its effects."""
+        if not self._is_salt_committed:
+            headers = json.dumps({FORMAT_HEADER: formats.current()})
+            self._journal.commit(
+                Change(self._journal.run.fence, "update_added_headers", {"headers": headers})
+            )
+            self._is_salt_committed = True
 
 
 def _dump(call: Call) -> str | None:

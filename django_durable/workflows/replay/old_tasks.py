@@ -68,6 +68,8 @@ class EarlierCalls:
 
     def find_run(self, name: str, call: str) -> str | None:
         """Return the id of the run that this enqueue has created, if any. `call` has its arguments."""
+        if not self._runs:
+            return None
         for fingerprint in iter_with_rehashed(iter_fingerprints(name, None, call)):
             if fingerprint in self._runs:
                 return self._runs.get(self._count(fingerprint))

@@ -3,5 +3,5 @@
 --   locks      nothing new
 --   returns    nothing
 UPDATE durable_workflow_status AS w
-SET headers = w.headers - 'finished_calls' - 'call_salt'
-WHERE w.id = ANY(%(ids)s::text[]) AND w.headers ?| ARRAY['finished_calls', 'call_salt']
+SET headers = w.headers - 'finished_calls'
+WHERE w.id = ANY(%(ids)s::text[]) AND w.headers ? 'finished_calls'
