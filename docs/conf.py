@@ -62,8 +62,8 @@ def add_base_classes(app, what, name, obj, options, lines):
 
 def add_async_version(app, what, name, obj, options, lines):
     """End the entry of a function such as `send()` with a line and an anchor for `asend()`."""
-    if what not in ("function", "method", "property") or name == "django_durable.Workflow.call":
-        return  # A workflow's acall() belongs to __call__().
+    if what not in ("function", "method", "property") or name.endswith(("Workflow.call", "Step.call")):
+        return  # Their acall() belongs to __call__().
     owner, _, short_name = name.rpartition(".")
     twin = f"a{short_name.strip('_')}"
     if hasattr(resolve_name(owner), twin):

@@ -98,7 +98,7 @@ def test_each_public_name_has_an_entry_under_one_of_its_paths():
     [
         ("Handle", {"seen", "using"}),
         ("Workflow", {"do_not_call_in_templates"}),
-        ("Step", {"acall", "do_not_call_in_templates"}),  # acall() is in the entry of __call__().
+        ("Step", {"do_not_call_in_templates"}),
         ("BackgroundWorker", set()),
         ("testing.Clock", set()),
     ],

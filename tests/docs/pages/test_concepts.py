@@ -4,24 +4,23 @@ import pytest
 from django.contrib.auth.models import User
 
 from django_durable import Status
-from django_durable.testing import advance, drain, shift
+from django_durable.exceptions import NeedsStep
+from django_durable.testing import advance, drain
 from tests.docs.blocks import blocks
 
 
-@pytest.mark.parametrize(("name", "skipped"), [("activate_some", ["b", "d"]), ("activate_all", [])])
-def test_a_workflow_that_queries_outside_a_step_skips_rows_when_it_is_replayed(
-    load_page, caplog, name, skipped
-):
+def test_a_query_is_refused_in_the_workflow_function_and_works_in_a_step(load_page):
     page = load_page("concepts.md")
     User.objects.bulk_create(User(username=letter, is_active=False) for letter in "abcd")
-    run = getattr(page, name).enqueue()
-    for _ in range(5):
-        drain()
-        shift(60)
-    assert run.status == "SUCCESS"
-    assert sorted(User.objects.filter(is_active=False).values_list("username", flat=True)) == skipped
-    assert caplog.text.count("with other arguments") == bool(skipped)
-    caplog.clear()  # This example is wrong on purpose.
+    run = page.activate_some.enqueue()
+    drain()
+    with pytest.raises(NeedsStep, match=r"concepts\.md"):
+        run.result()
+    assert not User.objects.filter(is_active=True).exists()
+
+    page.activate_all.enqueue()
+    drain(raise_errors=True)
+    assert not User.objects.filter(is_active=False).exists()
 
 
 def test_the_first_execution_and_the_replay_print_what_the_page_shows(load_page, capsys):

@@ -7,10 +7,11 @@ from unittest.mock import Mock
 import pytest
 
 from django_durable import Status, decorators, retrieve
-from django_durable.exceptions import Deduplicated
+from django_durable.exceptions import Deduplicated, NeedsWorkflow
 from django_durable.tasks import declaration
-from django_durable.testing import advance
+from django_durable.testing import advance, drain
 from tests.docs.page import DOCS
+from tests.support.declarations import undeclare
 
 TASK, WORKFLOW = 1, 2  # the columns of the table
 
@@ -58,6 +59,13 @@ def test_the_workflow_retries_only_the_booking(page):
     assert (run.status, page.payments.charge.call_count) == (Status.SUCCEEDED, 1)
 
 
+def test_a_task_calls_the_step_without_a_record(page):
+    result = page.book_again.enqueue(7)
+    drain(raise_errors=True)
+    page.carriers.book.assert_called_once_with(7)
+    assert retrieve(result.id).steps() == []
+
+
 def test_a_duplicate_task_returns_the_existing_result_but_a_duplicate_workflow_raises(page):
     index, fulfil = page.index_product.using(unique=True), page.fulfil.using(deduplication_id="7")
     assert index.enqueue(7).id == index.enqueue(7).id
@@ -75,3 +83,48 @@ def test_a_task_is_cancelled_through_its_handle(page):
 def test_a_retry_option_of_the_decorator_is_refused_by_using(page):
     with pytest.raises(TypeError, match="interval"):
         page.index_product.using(interval=500)
+
+
+GROWN = """
+# shop/tasks.py
+from django_durable import sleep, step, workflow
+from django_durable.tasks import task
+
+
+class Carrier:
+    @step
+    def quote(self, parcel):
+        return parcel
+
+
+@task
+def ask(parcel):
+    return Carrier().quote.call(parcel)
+
+
+@{decorator}
+def ask_later(parcel):
+    sleep(60)
+    return Carrier().quote(parcel)
+"""
+
+
+def test_a_task_can_use_call_on_a_step_that_is_a_method(load_code):
+    result = load_code(GROWN.format(decorator="task")).ask.enqueue(7)
+    drain(raise_errors=True)
+    assert retrieve(result.id).result() == 7
+
+
+def test_the_runs_of_a_task_finish_once_it_is_declared_as_a_workflow(load_code):
+    ask_later = load_code(GROWN.format(decorator="task")).ask_later
+    failed = retrieve(ask_later.enqueue(1).id)
+    drain()
+    with pytest.raises(NeedsWorkflow):
+        failed.result()
+    queued = retrieve(ask_later.enqueue(2).id)
+
+    undeclare("shop.tasks.ask_later")
+    load_code(GROWN.format(decorator="workflow"))
+    failed.retry()
+    advance(60, raise_errors=True)
+    assert (failed.result(), queued.result()) == (1, 2)

@@ -63,6 +63,22 @@ def test_a_step_guarded_by_patch_is_called_only_in_new_runs(page, old_run):
     page.fraud.check.assert_called_once_with(2)
 
 
+def test_a_run_with_changed_arguments_waits_until_they_are_accepted(page, old_run):
+    undeclare("shop.workflows.fulfil")
+
+    @workflow(name="shop.workflows.fulfil")
+    def fulfil(order_id):
+        page.charge(str(order_id))
+        recv("packed")
+
+    page.run_snippet("control.replay", run_id=old_run.id)
+    assert not page.replay.fits
+    assert finish(old_run) == {"DELAYED"}
+    page.run_snippet("control.accept_arguments")
+    drain()
+    assert (old_run.status, page.payments.charge.call_count) == ("SUCCESS", 1)
+
+
 def test_a_run_that_a_patch_restarts_finishes_although_durable_replay_rejects_it(old_run, capsys):
     undeclare("shop.workflows.fulfil")
 
