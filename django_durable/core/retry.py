@@ -40,7 +40,7 @@ class Retry(Exception):
     """Raise this in a task or a step to be retried, regardless of `retry_on`. The retry uses one attempt.
 
     That attempt starts `after` this delay, or by default after the usual back-off. If there are no attempts
-    left, it is an error like any other.
+    left, it is an error like any other. A negative delay counts as zero.
 
     Example::
 
