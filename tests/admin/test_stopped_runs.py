@@ -10,6 +10,7 @@ from django.urls import reverse
 
 from django_durable import Status, control, workflow
 from django_durable.admin.runs import bulk
+from django_durable.runs.stats import count_statuses
 from django_durable.testing import advance, drain
 from tests.factories import ExecutorFactory
 from tests.support.run_page import page, shown
@@ -112,6 +113,9 @@ def test_a_run_that_is_refused_in_a_retry_shows_no_next_attempt(admin_client):
     advance(600)
     (run,) = control.list_workflows(parent=parent)
     assert [each.title for each in shown(admin_client, run)["problems"]] == ["The run has stopped"]
+    assert shown(admin_client, run)["buttons"][0].name == "start_now"
+    assert control.counts(status="retrying") == {}
+    assert count_statuses("default", 10)["retrying"].number == 0
     assert "breaks a rule (NeedsStep)" in text(admin_client.get(page(parent)))
     address = reverse("admin:durable_workflowstatus_do", args=[run.id, "accept"])
     assert "has not stopped at changed arguments" in text(admin_client.get(address))

@@ -6,7 +6,7 @@
 SELECT w.id, w.name, w.status, w.headers ->> 'follows', {{has_undo}}, {{undo_status}},
     w.delay_until IS NOT DISTINCT FROM {{awaiting_turn}},
     CASE w.status
-        WHEN 'DELAYED' THEN w.attempt > 0
+        WHEN 'DELAYED' THEN w.attempt > 0 AND ({{stop_mark}} <> '') IS NOT TRUE
         WHEN 'WAITING' THEN (
             SELECT true FROM durable_step_output AS s WHERE s.workflow_id = w.id AND {{awaits_next_attempt}} LIMIT 1
         ) IS NOT NULL
