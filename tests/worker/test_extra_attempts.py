@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import asyncio
-from contextlib import suppress
+from contextlib import contextmanager, nullcontext, suppress
 from unittest.mock import patch
+from uuid import uuid4
 
 import pytest
 from asgiref.sync import async_to_sync
 from django.contrib.auth.models import Group, Permission
-from django.db import IntegrityError, connection
+from django.db import IntegrityError, connection, transaction
 from django.test import override_settings
 from django.urls import reverse
 
 from django_durable import Status, control, health, in_batches, retrieve, step, workflow
 from django_durable.exceptions import TooManyBranches
-from django_durable.models import Queue
+from django_durable.models import Queue, WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
@@ -137,7 +138,7 @@ with override_settings(TASKS=TASKS):
     @task
     def notify():
         effects.append("email")
-        ship()
+        ship.call()
 
 
 def order(action):
@@ -147,6 +148,14 @@ def order(action):
         action()
 
     return fulfil.enqueue()
+
+
+@contextmanager
+def begun_by_earlier_release():
+    """Make the runs that the block enqueues lenient, so that their functions may query."""
+    with transaction.atomic():
+        yield
+        WorkflowStatus.objects.update(last_executor=uuid4())
 
 
 def as_step(function, **options):
@@ -380,7 +389,7 @@ def test_a_pause_holds_the_extra_attempt(worker, database):
     run.result(timeout=30)
 
 
-def test_a_run_that_has_reacted_to_its_failed_query_is_not_delayed(worker, database):
+def test_a_lenient_run_that_has_reacted_to_its_failed_query_is_not_delayed(worker, database):
     mark = as_step(lambda state: effects.append(state))
 
     def ship_or_mark_failed():
@@ -392,19 +401,21 @@ def test_a_run_that_has_reacted_to_its_failed_query_is_not_delayed(worker, datab
         mark("shipped")
 
     database.change(RENAMED_COLUMN)
-    order(ship_or_mark_failed)
+    with begun_by_earlier_release():
+        order(ship_or_mark_failed)
     until(lambda: "refund" in effects)
     assert effects == ["charge", "failed", "refund"]
 
 
-def test_an_async_functions_own_query_delays_the_run(worker, database):
+def test_an_async_functions_own_query_delays_a_lenient_run(worker, database):
     @workflow(name="shop.order")
     async def fulfil():
         await charge.acall()
         await Group.objects.afirst()
 
     database.change(RENAMED_COLUMN)
-    run = fulfil.enqueue()
+    with begun_by_earlier_release():
+        run = fulfil.enqueue()
     until(lambda: any(reason.error == "TableMismatch" for reason in control.why_waiting(run)))
 
 
@@ -430,17 +441,18 @@ def confuse_the_engine():
 
 
 @pytest.mark.parametrize(
-    ("action", "error"),
+    ("action", "error", "is_lenient"),
     [
-        (Group.objects.first, "TableMismatch"),
-        (query_as_fallback, "TableMismatch"),
-        (select_batches, "TableMismatch"),
-        (confuse_the_engine, "TooManyBranches"),
+        (Group.objects.first, "TableMismatch", True),
+        (query_as_fallback, "TableMismatch", True),
+        (select_batches, "TableMismatch", False),
+        (confuse_the_engine, "TooManyBranches", False),
     ],
 )
-def test_the_workflow_functions_own_error_delays_the_run(worker, database, action, error):
+def test_the_workflow_functions_own_error_delays_the_run(worker, database, action, error, is_lenient):
     database.change(RENAMED_COLUMN)
-    run = order(action)
+    with begun_by_earlier_release() if is_lenient else nullcontext():
+        run = order(action)
     until(lambda: any(reason.error == error and reason.needs_you for reason in control.why_waiting(run)))
     database.repair()
     effects.append("fixed")

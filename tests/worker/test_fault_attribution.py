@@ -111,9 +111,13 @@ def test_runs_on_their_last_crash_recovery_attempt_are_executed_one_at_a_time(
 def test_a_worker_that_claims_two_runs_suspected_of_causing_crashes_requeues_one_first(worker, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
 
+    @step
+    def count_running():
+        return WorkflowStatus.objects.filter(status=Status.PENDING).count()
+
     @workflow(name="test.suspect")
     def suspect():
-        return WorkflowStatus.objects.filter(status=Status.PENDING).count()
+        return count_running()
 
     def delay_release(verb, **kwargs):
         if verb == "release":

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import threading
+from contextvars import Context
 
 import pytest
 from django.db import connection
@@ -25,6 +26,7 @@ from django_durable import (
     write_stream,
 )
 from django_durable.models import Queue, StepOutput, WorkflowStatus
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.services import strays
 from tests.support.waiting import until
@@ -98,7 +100,8 @@ def test_a_run_is_replayed_if_a_failover_loses_its_last_recorded_step(write):
         book("first")
         calls.append(1)
         if len(calls) == 1:
-            lose_records(workflow_id())
+            with unsealed():
+                lose_records(workflow_id())
         write()
 
     run = transfer.enqueue()
@@ -162,6 +165,7 @@ def test_a_run_is_repeated_promptly_if_a_failover_loses_its_result():
     may_end, claims = threading.Event(), {}
 
     @workflow(name="test.pair")
+    @unsealed()
     def pair(waits):
         row = WorkflowStatus.objects.filter(pk=workflow_id())
         claims[waits] = row.values("status", "claim_token", "claim_seq", "executor_id", "completed_at").get()
@@ -181,14 +185,11 @@ def test_a_cancelled_run_does_not_keep_its_concurrency_slot_after_a_failover():
 
     @workflow(name="test.cancelled")
     def cancelled():
-        canceller = threading.Thread(target=cancel, args=[workflow_id()])
-        canceller.start()
-        canceller.join()
+        Context().run(cancel, workflow_id())  # as an operator, not as the run
 
     def cancel(run_id):
         control.cancel(run_id)
         rows.extend(WorkflowStatus.objects.values("claim_seq", "cancelled_claim", "executor_id"))
-        connection.close()
 
     run = cancelled.enqueue()
     row = WorkflowStatus.objects.filter(pk=run.id)

@@ -249,6 +249,10 @@ def test_claiming_ahead_preserves_fair_order_and_requeues_unstarted_runs_at_shut
 
     @workflow(name="test.fair", partition_key="{tenant}")
     def job(tenant: str, number: int) -> None:
+        work(tenant, number)
+
+    @step
+    def work(tenant: str, number: int) -> None:
         executed.append((tenant, number))
         if let_go.is_set():
             in_flight.append(claimed.filter(partition_key=tenant).count())

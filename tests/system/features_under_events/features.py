@@ -209,7 +209,6 @@ FEATURES = [
     ReusedStep("step in a reused process", workflows.with_reused_step),
     Task("task in a reused process", workflows.reused_task),
     EnqueuingTask("task that enqueues", workflows.enqueuing_task),
-    Task("task that waits for its part", workflows.waiting_task),
     Charge("unfinished step with an undo", workflows.with_charge),
     Deleting("run that deletes its row", workflows.deleting),
     CeleryTask("Celery task", workflows.celery_task),

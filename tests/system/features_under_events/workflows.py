@@ -14,7 +14,7 @@ from celery import Celery
 from django.contrib.auth.models import Group, User
 from django.db import DatabaseError, connection, transaction
 
-from django_durable import Runs, in_batches, recv, retrieve, schedule, step, wait_first, workflow, workflow_id
+from django_durable import Runs, in_batches, recv, schedule, step, wait_first, workflow, workflow_id
 from django_durable.tasks import task
 from tests.system.features_under_events import ledger
 from tests.system.features_under_events.models import Order
@@ -193,15 +193,6 @@ if not IS_INCOMPATIBLE:
     @task
     def enqueuing_task():
         ledger.note(workflow_id(), "enqueued", bystander.enqueue(waits=False).id)
-        work(workflow_id())
-
-    @task
-    def part():
-        pass
-
-    @task
-    def waiting_task():
-        retrieve(part.enqueue().id).result()
         work(workflow_id())
 
     @task

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from contextlib import contextmanager, nullcontext
+from contextvars import Context
 from datetime import timedelta
 from typing import NamedTuple
 
@@ -11,10 +12,9 @@ from django.conf import settings
 from django.test import override_settings
 from django.utils import timezone, translation
 
-from django_durable import control, step, workflow_id
+from django_durable import Snooze, control, sleep, step, workflow_id
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
-from django_durable.workflows.runtime.context import running_workflow
 from tests.support.context import TenantHook, tenant
 
 MINUTE, HOUR, DAY = 60, 3600, 86_400
@@ -65,6 +65,7 @@ class Case:
         self.has_undo = "undo" in options
         self.decorator, self.using = kind.split(options)
         self.behaviour = succeed
+        self.text = None  # If set, the function passes it to a step.
         self.starts = []  # the executions since the operation
         self.handled, self.undone, self.processes = [], [], []
         self.failures = 0  # how many attempts the operation has used up
@@ -80,7 +81,11 @@ class Case:
         def reserve():
             pass
 
-        self._reserve = reserve
+        @step
+        def write(text):
+            pass
+
+        self._reserve, self._write = reserve, write
 
     def declare(self, function_name="job", **options):
         """Deploy the function. `options` replace those of the cell."""
@@ -90,6 +95,8 @@ class Case:
             self.starts.append(Start(workflow_id(), translation.get_language(), zone, tenant.get()))
             if self.has_undo:
                 self._reserve()
+            if self.text:
+                self._write(self.text)
             self.behaviour()
 
         self.kind.forget(self.name)
@@ -120,12 +127,18 @@ class Case:
             self.elapsed += seconds
         drain()
 
+    def linger(self, seconds):
+        """Keep the executing run unfinished for a time. A task can't sleep, so it snoozes once."""
+        if self.kind.name == "workflow":
+            sleep(seconds)
+        elif sum(start.run == workflow_id() for start in self.starts) == 1:
+            raise Snooze(seconds)
+
     def execute(self, behaviour=succeed):
         """Execute the waiting run once, for an operation that needs it to have started."""
 
         def once():
-            with running_workflow(None):
-                control.pause_workflows(self.name)
+            Context().run(control.pause_workflows, self.name)  # as an operator, not as the run
             behaviour()
 
         self.behaviour, version = once, self.using.get("app_version")

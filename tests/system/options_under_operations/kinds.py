@@ -19,7 +19,7 @@ class Kind:
     in_decorator: set[str]
     in_using: set[str]
     spellings = {}
-    implicit = {"language", "zone", "tenant", "undo"}  # the rows that aren't arguments
+    implicit = {"language", "zone", "tenant"}  # the rows that aren't arguments
 
     def __repr__(self):
         return self.name
@@ -59,6 +59,7 @@ class Kind:
 
 class Workflow(Kind):
     name = "workflow"
+    implicit = Kind.implicit | {"undo"}
     in_decorator = signature(workflow).parameters.keys() - {"function", "unknown"}
     in_using = set(decorators.UsingOptions.__annotations__)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Collection
+from contextvars import Context
 from datetime import timedelta
 from functools import partial
 from io import StringIO
@@ -531,7 +532,7 @@ def kill(case):
 @operation(covers=["release"], has_begun=True, interrupts=True)
 def shutdown(case):
     def be_cut_off():
-        release([enclosing_workflow().run])
+        Context().run(release, [enclosing_workflow().run])
         die()
 
     return execute_until(case, be_cut_off)
@@ -568,6 +569,16 @@ def rename(case):
     run = case.enqueue()
     rename_function(case)
     return run
+
+
+@operation(covers=["accept", "accept_arguments"], kinds=WORKFLOWS, has_begun=True)
+def accept_arguments(case):
+    case.text = "Thank you"
+    run = snooze(case)
+    case.text = "Thanks"
+    shift(1)
+    case.execute()
+    return control.accept_arguments(run)[0]
 
 
 @operation(kinds=OWN)

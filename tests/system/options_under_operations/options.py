@@ -91,7 +91,7 @@ def a_duplicate_replaces_it(case):
 @promise(on_duplicate="follow", needs={"unique": "{place}", "deduplication_id": "key"}, label="follow")
 @promise(ordered=True, needs={"limit_key": "{place}"})
 def a_later_call_waits_for_it(case):
-    case.behaviour = partial(sleep, HOUR)
+    case.behaviour = partial(case.linger, HOUR)
     case.wait(MINUTE)
     with suppress(Deduplicated):
         case.enqueue(priority=100)
@@ -143,6 +143,9 @@ def it_shares_the_limit_of_its_key(case):
     Limit.objects.set(PLACE, max_running=1)
     rival = enqueue_rival(limit_key=PLACE, priority=100)
     case.behaviour = partial(sleep, DAY)
+    if case.kind.name != "workflow":  # A task can't keep its place while it waits, so the rival goes first.
+        with case.paused():
+            case.wait()
     case.wait(MINUTE)
     assert bool(case.starts) != (rival.status == Status.WAITING)
 
@@ -201,7 +204,7 @@ def it_expires_unless_it_has_begun(case):
 @promise(timeout=2 * HOUR)
 @promise(deadline=2 * HOUR)
 def it_is_cancelled_when_late(case):
-    case.behaviour = partial(sleep, DAY)
+    case.behaviour = partial(case.linger, DAY)
     case.wait(MINUTE)
     assert case.starts
     case.wait(3 * HOUR)

@@ -57,7 +57,6 @@ def judge(db, settings, monkeypatch):
 
     monkeypatch.setattr(execution.TaskAttempt, "_may_start_process", lambda attempt: True)
     monkeypatch.setattr(execution, "call_in_process", call_here)
-    monkeypatch.setattr(execution, "around_steps", [])
 
     def judge(kind, row, operation):
         case = Case(kind, row.given, operation.needs | row.needs, operation, monkeypatch)

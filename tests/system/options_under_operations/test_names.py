@@ -32,7 +32,7 @@ WITHOUT_COLUMN = {
         "durable_schedules delete",
     ],
     "It calls the function of the same name, which has a column.": [
-        *(f"durable_runs {verb}" for verb in ("cancel", "retry", "rewind", "fork", "delete")),
+        *(f"durable_runs {verb}" for verb in ("cancel", "retry", "rewind", "fork", "delete", "accept")),
         *(f"durable_{noun} {verb}" for noun in ("queues", "workflows") for verb in ("pause", "resume")),
     ],
     "It calls schedules.set().": ["durable_schedules import-beat"],

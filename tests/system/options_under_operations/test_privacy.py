@@ -56,7 +56,7 @@ ARGUMENTS = {
     "durable_runs rewind": [["--to-step=1", "paid", "decline"]],
     **{
         f"durable_runs {verb}": [["paid"], ["decline"], ["cancelled"], ["--queue=default"]]
-        for verb in ("cancel", "resume", "retry", "fork", "delete")
+        for verb in ("cancel", "resume", "retry", "fork", "delete", "accept")
     },
     "durable_schedules backfill": [["task", "--since=2d"]],
     **{

@@ -63,6 +63,10 @@ WORKFLOWS = """
 
     @workflow(name="report")
     def report():
+        write_report()
+
+    @step
+    def write_report():
         note("start")
         wait_for("down")
         try:

@@ -37,10 +37,6 @@ WORKFLOWS = """
     def in_step():
         query()
 
-    @workflow(name="body")
-    def in_body():
-        connection.cursor().execute("SELECT 1")
-
     @workflow(name="async")
     async def in_async_body():
         await query.acall()
@@ -128,7 +124,7 @@ def test_runs_that_cannot_connect_are_left_to_a_worker_with_the_new_password(sho
     old.until((project.folder / "connected").exists)
     postgres.query("ALTER ROLE shop PASSWORD 'new'")
     project.environment["PGPASSWORD"] = "new"
-    names = {"step", "body", "async", "process", "event"}
+    names = {"step", "async", "process", "event"}
     for name in names:
         shop.enqueue(name)
 

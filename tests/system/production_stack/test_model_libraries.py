@@ -101,8 +101,12 @@ def translate(product):
     product.title = "Stuhl"
     product.save()
 
-def process(way, wallet, order, parcel, product):
-    call = globals()[way]
+def choose_language_and_translate(product):
+    product.set_current_language("de")
+    translate(product)
+
+def process(way, translate, wallet, order, parcel, product):
+    call = globals()[way].call
     for row, actions in [
         (wallet, [read_balance, debit, save]),
         (order, [pay_through_another_instance, save]),
@@ -114,13 +118,12 @@ def process(way, wallet, order, parcel, product):
 
 @workflow
 def with_arguments(way, wallet, order, parcel, product):
-    product.set_current_language("de")
-    process(way, wallet, order, parcel, product)
+    process(way, choose_language_and_translate, wallet, order, parcel, product)
 
 @task
 def with_queries(way, *rows):
     managers = [Wallet.objects, Order.objects, Parcel.objects, Product.objects.language("de")]
-    process(way, *(manager.get(pk=row.pk) for manager, row in zip(managers, rows)))
+    process(way, translate, *(manager.get(pk=row.pk) for manager, row in zip(managers, rows)))
 """
 SCRIPT = """
 import json
@@ -176,5 +179,5 @@ def test_a_state_machine_continues_from_a_state_that_was_reset(stored):
     assert stored["state"] == "sent"
 
 
-def test_a_translated_model_keeps_the_language_that_the_caller_chose(stored):
+def test_a_translated_model_keeps_the_chosen_language(stored):
     assert (stored["stock"], stored["titles"]) == (1, {"en": "Chair", "de": "Stuhl"})

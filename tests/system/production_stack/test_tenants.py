@@ -131,7 +131,7 @@ async def atext_of(note):
 def reads_in_another_schema(note, schema):
     texts = [text_of(note)]
     with schema_context(schema):
-        return [*texts, text_of(note), atext_of(note), read()]
+        return [*texts, text_of(note), atext_of(note), plain()]
 
 @workflow
 def sync_child():
@@ -144,19 +144,18 @@ async def async_child():
 @workflow
 def sync_body(notes):
     [note] = notes
-    return [note.text, read(), plain(), atomic(), *awaited(), *nested(), sync_child(), instance().text]
+    return [text_of(note), plain(), atomic(), *awaited(), *nested(), sync_child(), text_of(instance())]
 
 @workflow
 async def async_body(notes):
     [note] = notes
     return [
-        note.text,
-        *await read_in_every_way(),
+        await atext_of(note),
         *await asyncio.gather(plain.acall(), atomic.acall()),
         *await awaited(),
         *await nested.acall(),
         await async_child(),
-        (await instance.acall()).text,
+        await atext_of(await instance.acall()),
     ]
 
 @workflow
@@ -195,6 +194,10 @@ async def async_switch():
 
 @workflow
 def reads(keeps_tenant):
+    count_twice(keeps_tenant)
+
+@step
+def count_twice(keeps_tenant):
     for _ in range(2):
         async_to_sync(Note.objects.acount)() if keeps_tenant else asyncio.run(Note.objects.acount())
 
@@ -505,7 +508,7 @@ def visit(client):
 
 @workflow(name="visit_blue")
 def visit_blue():
-    return visit(Client.objects.get(schema_name="blue"))
+    return visit(step(name="find")(Client.objects.get)(schema_name="blue"))
 
 with schema_context("red"):
     handle = visit_blue.enqueue()

@@ -193,7 +193,7 @@ def test_a_child_id_collision_does_not_prevent_continue_as_new(bench):
     assert (len(calls), list_children(), status()) == (2, ["w-1.2"], Status.WAITING)
 
 
-def test_a_query_in_a_workflow_sees_the_child_that_it_has_just_started(bench):
+def test_a_query_in_a_lenient_workflow_sees_the_child_that_it_has_just_started(bench):
     is_querying = threading.Event()
 
     def body() -> str:
@@ -201,7 +201,7 @@ def test_a_query_in_a_workflow_sees_the_child_that_it_has_just_started(bench):
         is_querying.set()
         return child.record.parent_id
 
-    bench.start(body)
+    bench.execute(bench.claim(body)._replace(is_lenient=True))
     assert is_querying.wait(LONGEST)
     time.sleep(0.05)  # If the query didn't wait for the child, it would now have failed.
     bench.write_until_ended("w")

@@ -13,6 +13,7 @@ from django.db import OperationalError, connection, connections
 from django_durable import Status, step, workflow
 from django_durable.core.run import Run
 from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.runs.writer import Writer
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.state.host import Host
@@ -107,7 +108,8 @@ def test_a_run_fails_if_a_step_cannot_be_recorded_even_if_it_catches_the_error(e
 def test_a_run_survives_an_outage_before_its_outcome_is_written(execute):
     def body() -> None:
         done()
-        cut_off()
+        with unsealed():
+            cut_off()
 
     execute(body)
     assert (ran, status(), steps()) == (["done"], Status.SUCCESS, [1])

@@ -16,6 +16,7 @@ from django_durable import Status, set_event, sleep, step, workflow
 from django_durable.core.run import Completed, Outcome, Run
 from django_durable.exceptions import Superseded
 from django_durable.models import Event, StepOutput, WorkflowStatus
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.payloads.serializer import decode_error
 from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.writer import ResultWriter
@@ -266,7 +267,8 @@ def test_an_async_workflow_continues_once_its_checkpoint_is_committed(served):
 
     async def body() -> None:
         await wait()
-        seen.append(await _steps())
+        with unsealed():
+            seen.append(await _steps())
 
     served.begin(body).result(LONGEST)
     assert seen == [[1]]

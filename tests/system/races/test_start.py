@@ -15,6 +15,7 @@ from django_durable import Status, sleep, step, workflow, workflow_id
 from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, InvalidOption, NotSerializable, WorkflowCancelled
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.signals import transition
 from django_durable.worker import inline
 from django_durable.worker.maintenance.recovery import delete_executor
@@ -221,7 +222,7 @@ def test_a_replay_after_an_outage_gets_the_original_arguments_even_if_the_workfl
         items.append("mine")
         if not cuts:
             cuts.append(1)
-            with connection.cursor() as cursor:
+            with unsealed(), connection.cursor() as cursor:
                 cursor.execute("SELECT pg_terminate_backend(pg_backend_pid())")
         return items
 

@@ -24,6 +24,7 @@ from django_durable import (
 )
 from django_durable.core.run import Completed, NoLongerOwned
 from django_durable.models import Event, EventHistory, Message, Queue, StepOutput, StreamEntry, WorkflowStatus
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.runs import commands
 from django_durable.runs.writer import Writer
 from django_durable.workflows.calls.base import guarded
@@ -117,8 +118,9 @@ def test_a_workflow_changes_nothing_after_its_worker_has_lost_ownership_of_the_r
     seen = []
 
     def body():
-        SUPERSEDED[how](run)
-        seen.append(everything())
+        with unsealed():
+            SUPERSEDED[how](run)
+            seen.append(everything())
         CALLS[call]()
 
     declared = workflow(name="zombie", queue="zombies")(body)

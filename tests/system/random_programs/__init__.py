@@ -14,8 +14,7 @@ With `-s`, the test also prints how many programs needed more than one retry.
 These shapes are left out, because the manual says that they repeat work or can't continue:
 
 * undos in a run that is to be resumed, retried by hand, forked, rewound or imported, or in a retried child;
-* a task that enqueues tasks or continues as new;
-* a task with `at_most_once` that waits, or is resumed, forked, rewound or imported;
+* a task as the root, unless it has `at_most_once` and isn't resumed, forked, rewound or imported;
 * a function that collects an error, makes further calls, and raises the error later.
 
 So are timeouts that race with a step, which `tests/workflows/replay/asyncio_programs.py` covers, and waits in

@@ -31,9 +31,9 @@ WAITING = (
 )
 WITH_ONE_PART = ("loop", "keyed", "try", "call", "detach", "timeout", "wait_for", "expired_timeout")
 WITH_TWO_PARTS = ("fallback", "await_later", *CLEANUPS)
-# A task with at_most_once can't wait, so as a root it is made of these.
-ONCE_STEPS = tuple(each for each in STEPS if each not in WAITING)
-ONCE_BLOCKS = ("sequence", "loop", "keyed", *HANDLERS, *CLEANUPS, *CONCURRENT)
+# A task records nothing, so as a root it is made of these. It calls the steps with `call()`.
+ONCE_STEPS = ("async_step", "sync_step")
+ONCE_BLOCKS = ("sequence", "loop", *HANDLERS, *CLEANUPS, *CONCURRENT)
 
 MANUAL_RETRIES = ("retry at once", "retry later")
 ATTEMPTS = ("attempt at once", "attempt later")
@@ -41,7 +41,7 @@ RETRIES = (*MANUAL_RETRIES, *ATTEMPTS)
 OUTAGES = (*RETRIES, "lasting outage")
 WITH_UNDOS = ("none", "lasting outage", "cancel", "pause")
 EVENTS = (*RETRIES * 3, *WITH_UNDOS, "resume", "fork", "rewind", "import")
-FLAGS = ("fails", "crashes", "slots", "is_task", "continues", "is_direct", "is_cancelled", "is_sync")
+FLAGS = ("fails", "crashes", "slots", "continues", "is_direct", "is_cancelled", "is_sync")
 FLAGS += ("is_at_most_once", "is_bulk")
 
 
@@ -64,19 +64,18 @@ class Generator:
 
     def program(self):
         is_sync = self.chance(0.2)
-        is_task = self.chance(0.2)
-        is_at_most_once = is_task and self.event in (*OUTAGES, *WITH_UNDOS) and self.chance(0.3)
+        is_at_most_once = self.chance(0.2) and self.event in (*OUTAGES, *WITH_UNDOS) and self.chance(0.3)
         if is_at_most_once:
             self.leaves, self.blocks = ONCE_STEPS, self.random.sample(ONCE_BLOCKS, 4)
             self.has_crashes = self.chance(0.5)
-        excluded = {"task", "once_task"} if is_task else set()
+        excluded = set()
         if self.event not in (*WITH_UNDOS, *ATTEMPTS):
             excluded.add("undoable_step")
         sizes = self.split(self.random.randint(6, MAX_NODES - 1), self.random.choice((1, 1, 2, 3)))
         parts = [self.part(size, excluded, is_sync, is_handled=False) for size in sizes]
-        continues = not is_task and self.chance(0.15)
+        continues = not is_at_most_once and self.chance(0.15)
         options = {"event": self.event, "moment": self.random.randint(1, 6), "continues": continues}
-        options |= {"is_sync": is_sync, "is_task": is_task, "is_at_most_once": is_at_most_once}
+        options |= {"is_sync": is_sync, "is_at_most_once": is_at_most_once}
         return self.node("program", parts, **options)
 
     def part(self, size, excluded, is_sync, is_handled):

@@ -121,6 +121,8 @@ class Oracle:
         return [each for part in list_parts(self.nodes[path], path)[1:] for _, each in walk(*part)]
 
     def may_repeat(self, path):
+        if self.is_at_most_once:  # A task has no records, so each attempt repeats its steps.
+            return len(self.entries["starts", self.root]) > 1
         if self.event in ("fork", "rewind"):
             return not self.entries["is kept", path]
         return (path in self.cleanup or path in self.undone) and self.event in OUTAGES

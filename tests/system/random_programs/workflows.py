@@ -8,6 +8,7 @@ from contextlib import nullcontext, suppress
 from contextvars import Context
 from typing import NamedTuple
 
+from asgiref.sync import sync_to_async
 from django.test import override_settings
 from psycopg.errors import UndefinedTable
 
@@ -173,11 +174,10 @@ def declare(decorator, name, is_sync, **options):
 
 CHILDREN = {is_sync: declare(workflow, "child", is_sync) for is_sync in (False, True)}
 ROOTS = {
-    (is_sync, decorator is task, attempts): declare(
-        decorator, f"{decorator.__name__}_{attempts}", is_sync, max_attempts=attempts, backoff=get_delay
+    (is_sync, attempts): declare(
+        workflow, f"workflow_{attempts}", is_sync, max_attempts=attempts, backoff=get_delay
     )
     for is_sync in (False, True)
-    for decorator in (workflow, task)
     for attempts in (1, 2)
 }
 ONCE_ROOTS = {
@@ -193,7 +193,7 @@ def get_root(program):
     attempts = 2 if program["event"] in (*ATTEMPTS, "lasting outage") else 1
     if "is_at_most_once" in program:
         return ONCE_ROOTS["is_sync" in program, attempts]
-    return ROOTS["is_sync" in program, "is_task" in program, attempts]
+    return ROOTS["is_sync" in program, attempts]
 
 
 class Execution:
@@ -202,11 +202,13 @@ class Execution:
     def __init__(self, path, is_sync):
         self.world = get_world(path)
         self.is_sync = is_sync
+        self.is_task = False
         self.has_raised = False
         self.has_ended = False
 
     async def main(self, node, path, done):
         if "is_at_most_once" in node:
+            self.is_task = True
             self.world.note("starts", path, enclosing_workflow().run.attempt)
         try:
             if node.get("continues"):
@@ -237,7 +239,14 @@ class Execution:
         return [await self.run(*part) for part in parts]
 
     async def call(self, function, *args):
+        if self.is_task:
+            return await self.call_unrecorded(function, *args)
         return function(*args) if self.is_sync else await function.acall(*args)
+
+    async def call_unrecorded(self, function, *args):
+        if self.is_sync:
+            return sync_step.call(*args)
+        return await (function.call if function is async_step else sync_to_async(function.call))(*args)
 
     async def use(self, name, *args, of=django_durable, **kwargs):
         """Call the sync or the async variant of a function."""
@@ -371,7 +380,7 @@ class Execution:
 
         def call_directly(part, path):
             """Make the call in the current task, as `asyncio.gather(charge(1), charge(2))` does."""
-            if part["kind"] not in STEPS or "slots" in node or self.has_ended:
+            if part["kind"] not in STEPS or "slots" in node or self.has_ended or self.is_task:
                 return run_limited(part, path)
             self.world.note("is called late" if self.has_raised else "is called", path)
             return globals()[part["kind"]].acall(path, part)

@@ -34,9 +34,13 @@ def test_an_instance_that_was_read_from_a_replica_is_loaded_from_the_primary(set
     async def aread(row):
         return row.amount
 
+    @step
+    def find():
+        return Ledger.objects.get()
+
     @workflow(name="replicas.read")
     def body(row):
-        return (aread if is_async else read)(row if is_argument else Ledger.objects.get())
+        return (aread if is_async else read)(row if is_argument else find())
 
     run = body.enqueue(Ledger.objects.get())
     drain()

@@ -18,7 +18,7 @@ from django_durable.tasks.execution import TaskDeclaration
 from django_durable.worker.pool import admission
 from django_durable.worker.services import maintenance, strays
 from django_durable.workflows import faults, outcome, undo
-from django_durable.workflows.calls import events
+from django_durable.workflows.calls import events, task_effects
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.steps import batches, call, limits
 from django_durable.workflows.steps.attempts import StepCall
@@ -40,13 +40,14 @@ class Mutant(NamedTuple):
 
 def in_source(function: Any, old: str, new: str) -> Break:
     """Change the source code of a function that has no closure."""
+    function = inspect.unwrap(function)
 
     def break_it(monkeypatch: pytest.MonkeyPatch) -> None:
         source = textwrap.dedent(inspect.getsource(function))
         assert old in source, f"{old!r} is not in {function.__qualname__}"
         defined: dict[str, Any] = {}
         exec(source.replace(old, new), function.__globals__, defined)
-        monkeypatch.setattr(function, "__code__", defined[function.__name__].__code__)
+        monkeypatch.setattr(function, "__code__", inspect.unwrap(defined[function.__name__]).__code__)
 
     return break_it
 
@@ -229,6 +230,9 @@ MUTANTS = {
         in_source(TaskDeclaration.get_retry_delay, "run.attempt + 1", "run.attempt + 2"),
         "failed with attempts left",
         ("task",),
+    ),
+    "task-repeats-its-enqueue": Mutant(
+        in_python(task_effects.TaskEffects, "_store_salt", lambda *_: None), "has enqueued . runs", ("task",)
     ),
     "task-finished-unwritten": Mutant(
         in_source(Runner._send_task_finished, "if not was_owned:", "if False:"),

@@ -109,6 +109,8 @@ class Generator:
         label = f"{kind}{next(self._labels)}"
         if kind == "talk":
             return [kind, label, [["listen", label], ["event", label]]]
+        if kind == "task":
+            return [kind, label, self.program_of([self.rng.choice(["unrecorded", "spawn", "query"])])]
         programs = INNER_PROGRAMS.get(kind, 0)
         lengths = [self.rng.randint(1, 2) if kind == "branches" else 1 for _ in range(programs)]
         return [kind, label, *map(self.simple_program, lengths)]

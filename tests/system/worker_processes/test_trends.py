@@ -43,6 +43,11 @@ def timed(settings):
     return timed
 
 
+@pytest.fixture
+def in_steps(timed):
+    return workflow(name="timed.in_steps")(lambda seconds: [timed.work(seconds) for _ in range(2)])
+
+
 def finish_all():
     unfinished = WorkflowStatus.objects.filter(completed_at=None)
     until(lambda: call_command("run_queues", "--burst", verbosity=0) or not unfinished.exists())
@@ -114,12 +119,12 @@ def test_an_isolated_task_starts_when_its_process_is_ready(timed, start):
 def test_a_result_that_a_lock_holds_up_does_not_make_the_start_late(timed):
     @workflow
     def lock_own_run():
-        other.cursor().execute("BEGIN; SELECT FROM durable_workflow_status FOR UPDATE")
+        other.connection.execute("BEGIN; SELECT FROM durable_workflow_status FOR UPDATE")
         threading.Timer(PAUSE, other.connection.execute, ["ROLLBACK"]).start()
         return time.time()
 
     with closing(connection.copy()) as other:
-        other.inc_thread_sharing()
+        other.ensure_connection()
         run = lock_own_run.enqueue()
         finish_all()
     row = WorkflowStatus.objects.get(pk=run.id)
@@ -127,8 +132,8 @@ def test_a_result_that_a_lock_holds_up_does_not_make_the_start_late(timed):
     assert row.started_at.timestamp() < run.result() + TOLERANCE
 
 
-def test_a_task_does_not_start_after_its_steps(timed):
-    timed.in_steps.enqueue_many([((0.005,), {})] * 200)
+def test_a_run_does_not_start_after_its_steps(in_steps):
+    in_steps.enqueue_many([((0.005,), {})] * 200)
     finish_all()
     steps = StepOutput.objects.values_list("started_at", "workflow__started_at")
     assert len(steps) == 400
@@ -198,7 +203,7 @@ def test_the_wait_of_an_ordered_run_begins_with_its_turn(timed):
     assert figures["wait_p95"] == pytest.approx(max(waits), abs=TOLERANCE)
 
 
-def test_runs_that_were_rewound_or_cut_off_by_a_shutdown_count_without_their_times(timed, start):
+def test_runs_that_were_rewound_or_cut_off_by_a_shutdown_count_without_their_times(in_steps, start):
     from tests.testapp.jobs import wait_at_gate
 
     wait_at_gate.enqueue("shared")
@@ -206,7 +211,7 @@ def test_runs_that_were_rewound_or_cut_off_by_a_shutdown_count_without_their_tim
     until(Probe.objects.filter(ev="enter").exists)
     worker.stop()
     open_gate("shared")
-    rewound = timed.in_steps.enqueue(0)
+    rewound = in_steps.enqueue(0)
     finish_all()
     control.rewind(rewound.id, to_step=2)
     finish_all()

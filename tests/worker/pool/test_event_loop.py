@@ -47,9 +47,13 @@ def test_many_async_runs_share_a_few_connections(worker):
     async def ask():
         return await sync_to_async(server_process)()
 
+    @step
+    async def count():
+        return await WorkflowStatus.objects.acount()
+
     @workflow
     async def asks():
-        return [await ask(), await sync_to_async(server_process)(), await WorkflowStatus.objects.acount()]
+        return [await ask(), await step(name="test.ask")(server_process).acall(), await count()]
 
     answers = worker.run(*[asks.enqueue() for _ in range(20)])
     assert len({process for answer in answers for process in answer[:2]}) <= 2
@@ -99,10 +103,14 @@ def test_database_session_settings_do_not_leak_from_one_sync_to_async_call_to_th
             cursor.execute("SHOW application_name")
             return cursor.fetchone()[0]
 
-    @workflow
-    async def changes():
+    @step
+    async def change_and_read():
         await sync_to_async(set_language)()
         return await asyncio.gather(*[sync_to_async(read)() for _ in range(4)])
+
+    @workflow
+    async def changes():
+        return await change_and_read()
 
     assert "changed" not in worker.run(changes.enqueue())[0]
 

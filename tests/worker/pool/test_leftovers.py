@@ -99,7 +99,7 @@ def test_a_workflow_that_leaves_an_event_loop_running_does_not_leak_a_database_c
 
     @workflow
     def render():
-        return use_browser() and ask("SELECT pg_backend_pid()")
+        return use_browser() and step(name="test.ask")(ask)("SELECT pg_backend_pid()")
 
     start_worker()
     first, second, third = [render.enqueue().result(timeout=LONGEST) for _ in range(3)]
@@ -132,7 +132,7 @@ def test_queries_made_through_asyncio_run_share_a_connection_and_survive_its_los
 def test_a_thread_that_dies_while_it_is_idle_is_replaced(start_worker, monkeypatch, caplog):
     monkeypatch.setattr(threads, "IDLE_CHECK_INTERVAL", 0.01)
     monkeypatch.setattr(threads, "close_idle_connections", lambda expects_run: 1 / 0)
-    count = workflow(name="count")(lambda: Ledger.objects.count())
+    count = workflow(name="count")(lambda: step(name="query")(Ledger.objects.count)())
     start_worker()
     assert count.enqueue().result(timeout=LONGEST) == 0
     until(lambda: list_records(caplog, "dead_part"))

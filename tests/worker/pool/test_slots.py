@@ -12,14 +12,16 @@ from typing import Any
 
 import pytest
 from django.db import connection, connections, transaction
+from django.test import override_settings
 from django.utils import timezone, translation
 from psycopg import IsolationLevel
 
-from django_durable import Snooze, Status, control, sleep, step, workflow, workflow_id
+from django_durable import Snooze, Status, control, retrieve, sleep, step, workflow, workflow_id
 from django_durable.core.run import Run
 from django_durable.database.shortages import requesting_connection
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
+from django_durable.tasks import task
 from django_durable.worker.pool import threads as pool_threads
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import ServiceThread
@@ -31,6 +33,7 @@ from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
+TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 somewhere: ContextVar[str] = ContextVar("somewhere", default="nowhere")
 
 
@@ -51,9 +54,15 @@ class House:
             self.ended.notify_all()
 
     def run(self, *bodies: Callable[[], Any]) -> list[str]:
-        """Run them one after another; how each ended."""
-        handles = [declare(body).enqueue() for body in bodies]
-        for run in claim(len(bodies)):
+        """Run them one after another as workflows; how each ended."""
+        return self._execute([declare(body).enqueue() for body in bodies])
+
+    def run_tasks(self, *bodies: Callable[[], Any]) -> list[str]:
+        """The same for bodies that use the database."""
+        return self._execute([enqueue_task(body) for body in bodies])
+
+    def _execute(self, handles: list[Any]) -> list[str]:
+        for run in claim(len(handles)):
             assert self.pool.submit(run)
             self.await_idle()
         return [handle.status for handle in handles]
@@ -94,12 +103,27 @@ def declare(body: Callable[[], Any]) -> Any:
     return workflow(name=f"test.pool.{next(_names)}")(function)
 
 
+_task_bodies: list[Callable[[], Any]] = []
+
+with override_settings(TASKS=TASKS):
+
+    @task
+    def call_body(index: int) -> None:
+        _task_bodies[index]()
+
+
+def enqueue_task(body: Callable[[], Any]) -> Any:
+    _task_bodies.append(body)
+    return retrieve(call_body.enqueue(len(_task_bodies) - 1).id)
+
+
 def claim(count: int) -> list[Run]:
     return claim_ready(count)
 
 
 @pytest.fixture
-def house(request: pytest.FixtureRequest) -> Iterator[House]:
+def house(request: pytest.FixtureRequest, settings: Any) -> Iterator[House]:
+    settings.TASKS = TASKS
     house = House(getattr(request, "param", 1))
     yield house
     house.close()
@@ -283,7 +307,7 @@ LEAVINGS = {
 def test_state_left_by_a_run_does_not_leak_into_the_next_run(house, what):
     leaves, looks, wanted = LEAVINGS[what]
     seen = []
-    statuses = house.run(leaves, lambda: seen.append(looks()), lambda: seen.append(looks()))
+    statuses = house.run_tasks(leaves, lambda: seen.append(looks()), lambda: seen.append(looks()))
     assert statuses[1:] == [Status.SUCCESS] * 2
     assert seen == [wanted] * 2
     assert not Ledger.objects.exists()
@@ -295,7 +319,7 @@ def test_an_unmodified_connection_is_reused_by_later_runs(house, settings):
     settings_dict = connection.settings_dict
     before, settings_dict["CONN_MAX_AGE"] = settings_dict["CONN_MAX_AGE"], None
     try:
-        house.run(*[lambda: seen.append(ask("SELECT pg_backend_pid()"))] * 3)
+        house.run_tasks(*[lambda: seen.append(ask("SELECT pg_backend_pid()"))] * 3)
     finally:
         settings_dict["CONN_MAX_AGE"] = before
     assert len(set(seen)) == 1
@@ -320,7 +344,7 @@ def send_prepared_and_plain_settings() -> None:
 def test_a_connection_is_kept_after_queries_that_do_not_change_its_session(house, body):
     seen: list[int] = []
     look = lambda: seen.append(ask("SELECT pg_backend_pid()"))  # noqa: E731
-    house.run(look, body, look)
+    house.run_tasks(look, body, look)
     assert len(set(seen)) == 1
 
 
@@ -331,9 +355,9 @@ def test_without_conn_max_age_a_slot_keeps_its_connection_until_it_is_idle(house
         seen.append(ask("SELECT pg_backend_pid()"))
 
     monkeypatch.setattr(pool_threads, "IDLE_CHECK_INTERVAL", 0.01)
-    house.run(body)
+    house.run_tasks(body)
     time.sleep(0.1)
-    house.run(body)
+    house.run_tasks(body)
     assert len(set(seen)) == 1
     monkeypatch.setattr("django_durable.database.reuse.MAX_IDLE", 0)
     alive = f"SELECT count(*) FROM pg_stat_activity WHERE pid = {seen[0]}"
@@ -348,13 +372,14 @@ def test_only_one_idle_slot_keeps_its_connection_and_later_runs_reuse_it(house, 
     monkeypatch.setattr("django_durable.database.reuse.MAX_IDLE", 10 * LONGEST)
     both, seen = threading.Barrier(2, timeout=LONGEST), []
     look = lambda: seen.append(ask("SELECT pg_backend_pid()"))  # noqa: E731
-    declare(lambda: [look(), both.wait()]).enqueue_many([((), {})] * 2)
+    for _ in range(2):
+        enqueue_task(lambda: [look(), both.wait()])
     assert all(house.pool.submit(run) for run in claim(2))
     house.await_idle()
     alive = f"SELECT count(*) FROM pg_stat_activity WHERE pid IN ({seen[0]}, {seen[1]})"
     until(lambda: ask(alive) == 1)
     for _ in range(3):
-        house.run(look)
+        house.run_tasks(look)
         until(lambda: len(house.pool._threads._sleeping) == 2)
     assert len(set(seen)) == 2
 
@@ -365,7 +390,7 @@ def test_only_one_idle_slot_keeps_its_connection_and_later_runs_reuse_it(house, 
 def test_a_kept_connection_that_the_server_closed_does_not_fail_the_next_run(house):
     cut = "SELECT count(pg_terminate_backend(pid, 30000)) FROM pg_stat_activity"
     for _ in range(3):
-        assert house.run(lambda: ask("SELECT 1")) == [Status.SUCCESS]
+        assert house.run_tasks(lambda: ask("SELECT 1")) == [Status.SUCCESS]
         ask(f"{cut} WHERE pid <> pg_backend_pid() AND datname = current_database()")
 
 

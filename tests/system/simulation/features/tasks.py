@@ -1,7 +1,7 @@
-"""Tasks of django.tasks. They perform programs as workflows do, and also query and fail outside of steps.
+"""Tasks of django.tasks. They query, fail, call steps without a record, and enqueue workflows.
 
-Only a task's own errors use its attempts. A workflow enqueues its task once, and `task_finished` is sent at
-most once for each end.
+Only a task's own errors use its attempts. A workflow enqueues its task once, and a task its workflow.
+`task_finished` is sent at most once for each end.
 """
 
 from __future__ import annotations
@@ -31,13 +31,13 @@ MAX_ATTEMPTS = 2
 @task(takes_context=True, max_attempts=MAX_ATTEMPTS, interval=SHORT)
 def work(context, program):
     with programs.outside.get_family(Tasks).running(context.attempt):
-        return programs.run_sync(program)
+        return [_perform(*operation) for operation in program]
 
 
 @task(takes_context=True, max_attempts=MAX_ATTEMPTS, interval=SHORT)
 async def awork(context, program):
     with programs.outside.get_family(Tasks).running(context.attempt):
-        return await programs.run_async(program)
+        return [await sync_to_async(_perform)(*operation) for operation in program]
 
 
 def _query(label: str) -> str:
@@ -56,6 +56,19 @@ def _raise(label: str) -> str:
     return label
 
 
+def _call(label: str) -> str:
+    return programs.slow.call(label)[0]
+
+
+def _spawn(label: str) -> str:
+    programs.workflow_for([]).using(queue=programs.CHILD_QUEUE).enqueue([["step", f"step of {label}"]])
+    return label
+
+
+def _perform(kind: str, label: str) -> str:
+    return {"query": _query, "raise": _raise, "unrecorded": _call, "spawn": _spawn}[kind](label)
+
+
 def _enqueue(label: str, program: Program) -> str:
     work.enqueue(program)
     return label
@@ -66,8 +79,6 @@ async def _aenqueue(label: str, program: Program) -> str:
     return label
 
 
-programs.OPERATIONS["query"] = _query, sync_to_async(_query)
-programs.OPERATIONS["raise"] = _raise, sync_to_async(_raise)
 programs.OPERATIONS["task"] = _enqueue, _aenqueue
 programs.FAILING.add("raise")
 
@@ -95,7 +106,7 @@ class Tasks(Family):
 
     def _draw(self) -> tuple[Any, Program]:
         rng, generator = self.rng, self.world.generator
-        program = generator.simple_program(rng.choice([0, 1]))
+        program = generator.program_of(rng.choice([[], ["unrecorded"], ["spawn"], ["spawn"]]))
         program += generator.program_of(rng.choice([["query"], ["query"], ["raise"], ["query", "raise"]]))
         return rng.choice([work, work, work, awork]), program
 
@@ -142,15 +153,16 @@ class Tasks(Family):
                 yield f"task_finished was sent {signals} times for {self._ends[run]} ends of {run}"
 
     def _wrong_enqueues(self, run: Run, state: State) -> Iterator[str]:
-        """A workflow enqueues its task once, however often it is replayed."""
+        """A workflow enqueues its task once, and a task its workflow, however often they execute."""
         if any(self.model.commanded.values()) or "prune" in self.world.events:
             return
         for kind, label, *inner in programs.operations(run.program):
-            if (
-                kind == "task"
-                and (count := sum([each.program] == inner for each in state.runs.values())) != 1
-            ):
-                yield f"{label} of {run.id} has enqueued {count} tasks"
+            if kind == "spawn":
+                inner = [[["step", f"step of {label}"]]]
+            elif kind != "task":
+                continue
+            if (count := sum([each.program] == inner for each in state.runs.values())) != 1:
+                yield f"{label} of {run.id} has enqueued {count} runs"
 
 
 def _is_task(run: Run) -> bool:

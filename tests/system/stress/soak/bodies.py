@@ -9,6 +9,7 @@ import asyncio
 import os
 import secrets
 import time
+from datetime import UTC, datetime
 from typing import Any
 
 from django_durable import arecv, asend, asleep, gather, recv, send, sleep, step, workflow, workflow_id
@@ -19,29 +20,41 @@ SECONDS = {"step": 0.05, "slow": 2.0, "atomic": 0.05, "isolated": 0.3}
 SLEEPS = {"nap": 0.2, "sleep": 1.5}  # below and above SUSPEND_AFTER
 
 
-def begin(label: str, origin: str) -> str:
-    """Note that a step begins; `origin` is its execution and the value of the step before it."""
+# When an execution began, and the value of its last step. A replay doesn't compare a datetime.
+Origin = tuple[datetime, str]
+
+
+def begin_execution() -> datetime:
+    """Note which worker executes the workflow function, and since when."""
+    since = datetime.now(UTC)
+    note("execution", os.getpid(), since.timestamp())
+    return since
+
+
+def begin(label: str, origin: Origin) -> str:
+    """Note that a step begins."""
+    since, before = origin
     value = f"{label}={secrets.randbits(31)}"
-    note(value, origin)
+    note(value, since.timestamp(), before)
     return value
 
 
 @step
-def plain(label: str, origin: str, seconds: float) -> str:
+def plain(label: str, origin: Origin, seconds: float) -> str:
     value = begin(label, origin)
     time.sleep(seconds)
     return value
 
 
 @step
-async def awaited(label: str, origin: str, seconds: float) -> str:
+async def awaited(label: str, origin: Origin, seconds: float) -> str:
     value = begin(label, origin)
     await asyncio.sleep(seconds)
     return value
 
 
 @step(atomic=True)
-def atomic(label: str, origin: str, seconds: float) -> str:
+def atomic(label: str, origin: Origin, seconds: float) -> str:
     from tests.testapp.models import Ledger
 
     value = begin(label, origin)
@@ -51,7 +64,7 @@ def atomic(label: str, origin: str, seconds: float) -> str:
 
 
 @step(isolated=True)
-def isolated(label: str, origin: str, seconds: float) -> str:
+def isolated(label: str, origin: Origin, seconds: float) -> str:
     value = begin(label, origin)
     time.sleep(seconds)
     return value
@@ -62,11 +75,11 @@ STEPS = {"step": plain, "slow": plain, "atomic": atomic, "isolated": isolated}
 
 @workflow(name="soak.blocking")
 def blocking(calls: tuple[str, ...], fails: bool = False, parent: str = "") -> list[Any]:
-    execution, before, results = f"{os.getpid()} {time.time()}", "-", []
+    execution, before, results = begin_execution(), "-", []
     for place, call in enumerate(calls):
         label, result = f"{workflow_id()}/{place}", None
         if call in STEPS:
-            result = before = STEPS[call](label, f"{execution} {before}", SECONDS[call])
+            result = before = STEPS[call](label, (execution, before), SECONDS[call])
         elif call in SLEEPS:
             sleep(SLEEPS[call])
         elif call == "recv":
@@ -84,12 +97,12 @@ def blocking(calls: tuple[str, ...], fails: bool = False, parent: str = "") -> l
 
 @workflow(name="soak.awaiting")
 async def awaiting(calls: tuple[str, ...], fails: bool = False, parent: str = "") -> list[Any]:
-    execution, before, results = f"{os.getpid()} {time.time()}", "-", []
+    execution, before, results = begin_execution(), "-", []
     for place, call in enumerate(calls):
         label, result = f"{workflow_id()}/{place}", None
         if call in STEPS:
             function = awaited if call in ("step", "slow") and place != 1 else STEPS[call].acall
-            result = before = await function(label, f"{execution} {before}", SECONDS[call])
+            result = before = await function(label, (execution, before), SECONDS[call])
         elif call in SLEEPS:
             await asleep(SLEEPS[call])
         elif call == "recv":

@@ -158,8 +158,11 @@ def collect(planned: dict[str, Run], calls: Path, watch: LeaseWatch) -> Evidence
         value = json.loads(output)
         found.records.setdefault(label_of(value), Record(value, at.timestamp()))
     found.changes = read_changes()
-    for value, pid, since, before, at in map(str.split, calls.read_text().splitlines()):
-        found.calls.append(Call(value, int(pid), float(since), before, float(at)))
+    lines = [line.split() for line in calls.read_text().splitlines()]
+    workers = {since: int(pid) for kind, pid, since, _ in lines if kind == "execution"}
+    for value, since, before, at in lines:
+        if value != "execution":
+            found.calls.append(Call(value, workers[since], float(since), before, float(at)))
     rows = Ledger.objects.exclude(run_id__startswith=PREFIX).values_list("step", "amount")
     found.ledger = [f"{label}={number}" for label, number in rows]
     found.messages = list(Message.objects.values_list("workflow_id", "consumed_step"))

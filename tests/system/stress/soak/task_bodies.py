@@ -42,14 +42,15 @@ def part(seconds: float) -> None:
 def block(context: TaskContext, work: str, seconds: float) -> None:
     note_start(context)
     for _ in range(PARTS):
-        {"query": query, "steps": part}.get(work, time.sleep)(seconds / PARTS)
+        {"query": query, "steps": part.call}.get(work, time.sleep)(seconds / PARTS)
     finish(context, work)
 
 
 async def wait(context: TaskContext, work: str, seconds: float) -> None:
     note_start(context)
     for _ in range(PARTS):
-        await {"query": sync_to_async(query), "steps": part.acall}.get(work, asyncio.sleep)(seconds / PARTS)
+        function = {"query": query, "steps": part.call}.get(work)
+        await (sync_to_async(function) if function else asyncio.sleep)(seconds / PARTS)
     finish(context, work)
 
 
