@@ -25,8 +25,15 @@ from django_durable.core.record_names import (
 from django_durable.core.run import Run
 from django_durable.models import Message, WorkflowStatus
 from django_durable.payloads import serializer
+from django_durable.registry import workflows
 from django_durable.runs.checkpoints import StoredCheckpoint
-from django_durable.runs.fingerprints import LENGTH, hash_text, iter_fingerprints, iter_with_rehashed
+from django_durable.runs.fingerprints import (
+    LENGTH,
+    hash_text,
+    iter_fingerprints,
+    iter_secrets,
+    rehash_with_secret,
+)
 from django_durable.workflows.replay.records import replayed
 from django_durable.workflows.state.journal import Journal
 
@@ -54,6 +61,16 @@ def _read_marks(row: StoredCheckpoint) -> dict[str, Any]:
     return marks
 
 
+def _iter_hashes(name: str, call: str) -> Iterator[str]:
+    """Yield the hashes under which an enqueue of this workflow may be recorded, the current one first."""
+    if name in workflows:  # A renamed workflow keeps its fingerprints.
+        name = next(iter(workflows.get(name).aliases), name)
+    for fingerprint in iter_fingerprints(name, call):
+        yield fingerprint
+        # An encrypted fork stores only the HMACs, but must still recognize the original run's calls.
+        yield from (rehash_with_secret(fingerprint, secret) for secret in iter_secrets() if secret)
+
+
 class EarlierCalls:
     """The workflows that a task has enqueued under an earlier release, and the messages that it has sent."""
 
@@ -70,7 +87,7 @@ class EarlierCalls:
         """Return the id of the run that this enqueue has created, if any. `call` has its arguments."""
         if not self._runs:
             return None
-        for fingerprint in iter_with_rehashed(iter_fingerprints(name, None, call)):
+        for fingerprint in _iter_hashes(name, call):
             if fingerprint in self._runs:
                 return self._runs.get(self._count(fingerprint))
         return None
@@ -117,4 +134,4 @@ class EarlierCalls:
         found = rows.only("name", "input", "serialization").in_bulk(ids)
         for run in map(found.get, ids):
             text = run and serializer.convert_to_json(run.input, run.serialization)
-            yield next(iter_fingerprints(run.name, None, text)) if run and text else ""
+            yield next(_iter_hashes(run.name, text)) if run and text else ""
