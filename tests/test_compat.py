@@ -393,10 +393,9 @@ def test_atomic_blocks_and_commit_hooks_can_be_inspected_and_abandoned(db):
         own = connections["default"]
         assert (compat.get_atomic_depth(own), compat.runs_commit_hooks(own)) == (0, False)
         with compat.atomic_as_test_case("default"):
-            assert not compat.is_in_own_transaction(own)
+            assert not compat.runs_commit_hooks(own)
         transaction.atomic().__enter__()
         assert (compat.get_atomic_depth(own), compat.runs_commit_hooks(own)) == (1, True)
-        assert compat.is_in_own_transaction(own)
         assert isinstance(compat.get_atomic_block(own), transaction.Atomic)
         transaction.on_commit(print)
         assert list(compat.list_commit_hooks(own)) == [print]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any, Self
+from typing import TYPE_CHECKING, Any
 
 from asgiref.sync import sync_to_async
 from django.core.exceptions import ValidationError
@@ -83,9 +83,6 @@ class QueueQuerySet(SettableQuerySet["Queue"]):
     async def aclear(self, name: str) -> bool:
         """The async version of `clear()`."""
         return await sync_to_async(self.clear)(name)
-
-    def running(self) -> Self:
-        return self.filter(paused_at__isnull=True)
 
     def pause(self) -> int:
         return self.filter(paused_at__isnull=True).update(paused_at=ClockTimestamp())
