@@ -241,7 +241,7 @@ class Ranking:
 
     def _pick_rows(self, rank: int, heads: list[Head]) -> None:
         run_load = RUN_LOAD if self._line.is_fair else 0
-        while heads and self._is_open():
+        while heads and not self.is_full:
             load, line, subqueue, at = heads[0]
             ready = self._first_with_capacity(subqueue, at)
             if ready == at:
@@ -249,9 +249,6 @@ class Ranking:
                 load += run_load
                 ready = at + 1
             _advance(heads, load, subqueue, ready)
-
-    def _is_open(self) -> bool:
-        return self.ledger.closed > len(self.picks)
 
     def _first_with_capacity(self, subqueue: Subqueue, at: int) -> int:
         closing = self.ledger.closing

@@ -127,7 +127,7 @@ class Recovery:
         orphans = self._expired_orphans([executor for executor, is_registered in lost if not is_registered])
         has_crashed = any(is_registered for _, is_registered in lost)
         while has_crashed:
-            found_worker = self._recover_one(done)
+            found_worker = skipping_refused_runs(partial(self._recover_first, done), self.using)
             if not found_worker:
                 break
             if time.monotonic() > until:
@@ -135,7 +135,7 @@ class Recovery:
                 break
         for orphan in orphans:
             while not done.is_cut_short:
-                has_more = self._recover_orphan(orphan, done)
+                has_more = skipping_refused_runs(partial(self._requeue, orphan, done), self.using)
                 if not has_more:
                     break
                 done.is_cut_short = time.monotonic() > until
@@ -163,11 +163,8 @@ class Recovery:
             if was_ended:
                 logger.warning(ENDED, pid, extra={"event": "frozen_session"})
 
-    def _recover_one(self, done: Recovered) -> bool:
-        """Requeue a batch of one dead worker's runs. Return False if no dead worker's row can be locked."""
-        return skipping_refused_runs(partial(self._recover_first, done), self.using)
-
     def _recover_first(self, done: Recovered, refused: list[str]) -> bool:
+        """Requeue a batch of one dead worker's runs. Return False if no dead worker's row can be locked."""
         lost = statements.fetch("lock_crashed_workers", {"batch": len(done.left) + 1}, self.using)
         executor = next((found for (found,) in lost if found not in done.left), None)
         if executor is None:
@@ -184,9 +181,6 @@ class Recovery:
         else:
             done.left.add(executor)
         return True
-
-    def _recover_orphan(self, orphan: UUID, done: Recovered) -> bool:
-        return skipping_refused_runs(partial(self._requeue, orphan, done), self.using)
 
     def _requeue(self, executor: UUID, done: Recovered, refused: list[str]) -> bool:
         """Requeue or quarantine a batch of a dead worker's runs. Return whether it may have more."""
