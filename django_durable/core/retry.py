@@ -14,7 +14,6 @@ from django_durable.core.validators import (
     check_delay,
     check_duration,
     check_integer,
-    check_number,
     invalid,
     is_number,
 )
@@ -126,7 +125,8 @@ class RetryPolicy:
         if not (_is_function(self.backoff) or (is_number(self.backoff) and self.backoff >= 1)):
             expected = "a factor of at least 1, or a callable (attempt, error) -> seconds"
             raise invalid("backoff", expected, self.backoff)
-        check_number("jitter", self.jitter, 0, 1)
+        if not (is_number(self.jitter) and 0 <= self.jitter <= 1):
+            raise invalid("jitter", "a number from 0 to 1", self.jitter)
         object.__setattr__(self, "retry_on", _check_retry_on(self.retry_on))
 
     def allows(self, error: BaseException) -> bool:
@@ -148,14 +148,10 @@ class RetryPolicy:
         self, attempt: int, error: BaseException | None = None, random: Callable[[], float] = chance
     ) -> float:
         """Return the seconds to wait after `attempt` failed, from 0 to `max_interval`. Never raise."""
-        if not callable(self.backoff):
-            return self._exponential_delay(attempt, self.backoff) * (1 - self.jitter * random())
-        custom = self._custom_delay(attempt, error)
-        return (
-            self._exponential_delay(attempt, FACTOR) * (1 - self.jitter * random())
-            if custom is None
-            else custom
-        )
+        if callable(self.backoff) and (custom := self._custom_delay(attempt, error)) is not None:
+            return custom
+        factor = FACTOR if callable(self.backoff) else self.backoff
+        return self._exponential_delay(attempt, factor) * (1 - self.jitter * random())
 
     def _custom_delay(self, attempt: int, error: BaseException | None) -> float | None:
         try:

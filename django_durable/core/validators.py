@@ -56,12 +56,6 @@ def check_integer(name: str, value: object, minimum: int = 1, maximum: int = LAR
     return value
 
 
-def check_number(name: str, value: object, minimum: float, maximum: float) -> float:
-    if not is_number(value) or not minimum <= value <= maximum:
-        raise invalid(name, f"a number from {minimum:g} to {maximum:g}", value)
-    return value
-
-
 def check_boolean(name: str, value: object) -> bool:
     if not isinstance(value, bool):
         raise invalid(name, "True or False", value)
