@@ -146,12 +146,12 @@ def valid_period(table: str, column: str) -> models.CheckConstraint:
     )
 
 
-def complete_rate(table: str, limit: str, period: str) -> models.CheckConstraint:
+def complete_rate(name: str, limit: str, period: str) -> models.CheckConstraint:
     """Build a constraint that requires a rate limit and its period to be both set or both null."""
     return models.CheckConstraint(
         condition=Q(**{f"{limit}__isnull": True, f"{period}__isnull": True})
         | Q(**{f"{limit}__isnull": False, f"{period}__isnull": False}),
-        name=f"{table}_whole_{limit}",
+        name=name,
     )
 
 

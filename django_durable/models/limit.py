@@ -22,7 +22,7 @@ from django_durable.core.adapters import adapters
 from django_durable.core.durations import LONGEST_DURATION
 from django_durable.core.validators import (
     check_aware_datetime,
-    check_duration,
+    check_delay,
     check_identifier,
     is_number,
     mark_alters_data,
@@ -38,6 +38,7 @@ from django_durable.models.base import (
     Settable,
     SettableQuerySet,
     at_least_one,
+    complete_rate,
     counted,
     valid_period,
 )
@@ -358,14 +359,11 @@ mark_alters_data(LimitQuerySet, "set", "clear", "hold", "lift", "update", "delet
 
 
 def _check_hold_length(given: timedelta | float) -> float:
-    seconds = given.total_seconds() if isinstance(given, timedelta) else given
-    if is_number(seconds) and seconds < 0:  # The caller computed it from a time that has just passed.
-        return 0.0
-    if is_number(given) and seconds >= UNIX_TIME:
+    if is_number(given) and given >= UNIX_TIME:
         raise InvalidOption(
             f"until={given!r} looks like a Unix time; pass datetime.fromtimestamp(until, UTC)"
         )
-    return check_duration("until, unless it is a datetime,", given).total_seconds()
+    return check_delay("until, unless it is a datetime,", given)
 
 
 def _check_keys(keys: Iterable[str]) -> list[str]:
@@ -432,11 +430,7 @@ class Limit(Settable):
                 condition=Q(max_running__isnull=False) | Q(max_starts__isnull=False),
                 name="durable_limit_limits_something",
             ),
-            models.CheckConstraint(
-                condition=Q(max_starts__isnull=True, window__isnull=True)
-                | Q(max_starts__isnull=False, window__isnull=False),
-                name="durable_limit_whole_rate",
-            ),
+            complete_rate("durable_limit_whole_rate", "max_starts", "window"),
             models.CheckConstraint(
                 condition=Q(pattern=False) | Q(key__regex="^[^*]*[*]$"),
                 name="durable_limit_pattern_is_prefix",

@@ -164,7 +164,7 @@ class Queue(Settable):
         ordering = ["name"]
         constraints = [
             *at_least_one("durable_queue", *COUNTS),
-            *(complete_rate("durable_queue", limit, period) for limit, period in PERIODS.items()),
+            *(complete_rate(f"durable_queue_whole_{rate}", rate, period) for rate, period in PERIODS.items()),
             *(valid_period("durable_queue", period) for period in PERIODS.values()),
             models.CheckConstraint(
                 condition=models.Q(polling_interval__range=(SHORTEST_POLL, LONGEST_POLL)),

@@ -83,7 +83,7 @@ def find_free_ids(
     # which skips earlier children without a query and avoids reusing the ids of pruned runs.
     while True:
         ids = [build_child_id(parent, index, counter=counter) for index in indexes]
-        if not _find_taken(ids, using):
+        if not find_taken(ids, using):
             return ids
         # An id is taken, for example by a child from before a retry.
         counter = _find_free_counter(parent, indexes[0], counter, using)
@@ -96,13 +96,13 @@ def _find_free_counter(parent: tuple[str, int], first: ChildIndex, counter: int,
             build_child_id(parent, first, counter=each): each
             for each in range(start, start + COUNTERS_PER_QUERY)
         }
-        free = [ids[each] for each in ids.keys() - _find_taken(list(ids), using)]
+        free = [ids[each] for each in ids.keys() - find_taken(list(ids), using)]
         if free:
             return min(free)
     raise AssertionError("unreachable")
 
 
-def _find_taken(ids: Sequence[str], using: str) -> set[str]:
+def find_taken(ids: Sequence[str], using: str) -> set[str]:
     runs = WorkflowStatus.objects.using(using)
     found: set[str] = set()
     for start in range(0, len(ids), IDS_PER_QUERY):
