@@ -40,23 +40,11 @@ __all__ = [
     "shift",
 ]
 
-MODULES = {
-    "assertions": (
-        "aassert_survives",
-        "assert_enqueued",
-        "assert_not_enqueued",
-        "assert_survives",
-        "enqueued",
-    ),
-    "clock": ("Clock", "freeze", "shift"),
-    "draining": ("aadvance", "adrain", "advance", "drain"),
-    "eager_mode": ("eager",),
-    "faults": ("crash_at", "fail_step"),
-}
+MODULES = ("clock", "draining", "eager_mode", "faults", "assertions")
 
 
 def __getattr__(name: str) -> Any:
-    for module, names in MODULES.items():
-        if name in names:
-            return getattr(import_module(f"{__name__}.{module}"), name)
-    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    if name not in __all__:
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    modules = (import_module(f"{__name__}.{module}") for module in MODULES)
+    return next(getattr(module, name) for module in modules if hasattr(module, name))

@@ -66,7 +66,6 @@ def test_control_exports_all_its_functions():
 def test_every_public_test_helper_can_be_imported():
     from django_durable import testing
 
-    assert sorted(name for names in testing.MODULES.values() for name in names) == sorted(testing.__all__)
     for name in testing.__all__:
         assert getattr(testing, name)
 
