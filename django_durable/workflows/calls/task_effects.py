@@ -11,6 +11,7 @@ import secrets
 import threading
 from collections import Counter
 from collections.abc import Sequence
+from contextlib import suppress
 from weakref import WeakKeyDictionary
 
 from django.db import transaction
@@ -19,7 +20,7 @@ from django.db.models.functions import Now
 from django_durable.core import formats
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.record_names import SALT_STREAM, TASK_STEP
-from django_durable.exceptions import NotSerializable
+from django_durable.exceptions import NotSerializable, Superseded
 from django_durable.models import StreamEntry
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
@@ -104,12 +105,14 @@ class TaskEffects:
 
     def _require_format(self) -> None:
         """Keep the task from the workers of 0.11.0, which would repeat its effects."""
-        if not self._is_salt_committed:
-            headers = json.dumps({FORMAT_HEADER: formats.current()})
+        if self._is_salt_committed:
+            return
+        self._is_salt_committed = True
+        headers = json.dumps({FORMAT_HEADER: formats.current()})
+        with suppress(Superseded):  # In a test's transaction, this is called after the attempt has ended.
             self._journal.commit(
                 Change(self._journal.run.fence, "update_added_headers", {"headers": headers})
             )
-            self._is_salt_committed = True
 
 
 def _dump(call: Call) -> str | None:
