@@ -32,7 +32,6 @@ from django_durable.models.limit import read_limits
 from django_durable.models.pause import extract_pauses, list_paused_names, read_pauses, select_pauses
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
 from django_durable.registry import Call
-from django_durable.runs import enqueue
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
 from django_durable.worker.maintenance.recovery import BATCH, requeue_runs
@@ -40,8 +39,7 @@ from django_durable.worker.maintenance.timers import cancel_overdue
 from django_durable.worker.services.base import Service, ServiceThread
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.timing import REREAD_INTERVAL
-from django_durable.workflows.calls.base import guarded
-from django_durable.workflows.calls.children import identify_in_task
+from django_durable.workflows.calls.children import enqueue_outside_body
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runner import DELAY_AFTER_CRASH, Execution, Runner
 from django_durable.workflows.runtime.context import current_workflow
@@ -70,11 +68,9 @@ def start(name: str, options: Options, call: Call) -> Handle:
             'start() runs the workflow immediately, so it takes no ordered=True, "follow" or "replace"; '
             "use enqueue()"
         )
-    given = enqueue.encoded(name, call)
     using = routing.for_enqueue(options.queue)
     _check_limits(options, using)
-    options = identify_in_task(name, options, call)
-    run = Handle(guarded(lambda: enqueue.enqueue_one(name, options, given)).id, using)
+    run = Handle(enqueue_outside_body(name, options, call).id, using)
     transaction.on_commit(lambda: _get_executor(using).submit(run.id), using=using)
     return run
 
