@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 from django.db.models.functions import Now
 
-from django_durable import Cancel, Snooze, Status, control, workflow
+from django_durable import Cancel, Snooze, Status, control, step, workflow
 from django_durable.database import statements
 from django_durable.exceptions import Deduplicated
 from django_durable.models import WorkflowStatus
@@ -74,12 +74,16 @@ def test_enqueueing_the_same_run_id_again_is_not_a_deduplication_conflict():
 def test_a_deduplication_id_is_held_while_its_run_waits_executes_or_retries(drain):
     held = []
 
-    @workflow(max_attempts=2, backoff=lambda *_: 600)
-    def body():
+    @step
+    def check():
         held.append(WorkflowStatus.objects.filter(deduplication_id="k").count())
         with pytest.raises(Deduplicated):
             once.enqueue()
         raise ValueError("no")
+
+    @workflow(max_attempts=2, backoff=lambda *_: 600)
+    def body():
+        check()
 
     run = body.using(deduplication_id="k", delay=3600).enqueue()
     with pytest.raises(Deduplicated):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from datetime import timedelta
 
 import pytest
@@ -11,6 +11,7 @@ from django.db import connections, transaction
 from django.utils import timezone, translation
 
 from django_durable import workflow
+from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 
@@ -94,14 +95,15 @@ def test_a_debounced_run_has_the_options_and_context_of_the_last_call(settings):
     assert run.result() == settings.LANGUAGE_CODE
 
 
-@pytest.mark.parametrize(("expires_in", "warns"), [(30, True), (60, True), (90, False)])
+@pytest.mark.parametrize(("expires_in", "is_refused"), [(30, True), (60, True), (90, False)])
 @pytest.mark.parametrize("how", ["delay", "run_at", "debounce"])
-def test_a_run_that_expires_before_it_is_due_causes_a_warning(caplog, how, expires_in, warns):
+def test_a_run_that_would_expire_before_it_is_due_is_refused(how, expires_in, is_refused):
     expiring = language.using(expires_in=expires_in)
-    if how == "debounce":
-        expiring.debounce("key", period=60).enqueue()
-    elif how == "run_at":
-        expiring.using(run_at=timezone.now() + timedelta(seconds=70)).enqueue()
-    else:
-        expiring.using(delay=60).enqueue()
-    assert ("expires_in" in caplog.text) == warns
+    delayed = {
+        "debounce": expiring.debounce("key", period=60),
+        "run_at": expiring.using(run_at=timezone.now() + timedelta(seconds=70)),
+        "delay": expiring.using(delay=60),
+    }
+    with pytest.raises(InvalidOption, match="expires_in") if is_refused else nullcontext():
+        delayed[how].enqueue()
+    assert WorkflowStatus.objects.exists() != is_refused

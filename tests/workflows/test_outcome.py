@@ -12,6 +12,7 @@ import pytest
 from django.db import InterfaceError, OperationalError
 
 from django_durable import Cancel, Fail, Snooze, Status, recv, send, step, workflow, workflow_id
+from django_durable.core.retry import Retry
 from django_durable.exceptions import (
     NotSerializable,
     StepFailed,
@@ -309,7 +310,7 @@ class TestSnoozeFailAndCancel:
         assert run.status == Status.SUCCESS
         assert hits == [1]
 
-    @pytest.mark.parametrize("delay", [-1, float("nan"), float("inf"), "soon", 10**10, timedelta.max])
+    @pytest.mark.parametrize("delay", [float("nan"), float("inf"), "soon", 10**10, timedelta.max])
     def test_an_invalid_snooze_fails_the_run_with_a_clear_error(self, drain, delay):
         @workflow
         def body():
@@ -320,6 +321,21 @@ class TestSnoozeFailAndCancel:
         assert run.status == Status.ERROR
         with pytest.raises(Exception, match="the delay of Snooze must"):
             run.result()
+
+    @pytest.mark.parametrize("wrap", [step(max_attempts=2), lambda function: function], ids=["step", "body"])
+    @pytest.mark.parametrize("again", [Snooze, Retry])
+    def test_a_delay_until_a_moment_ago_counts_as_zero(self, drain, again, wrap):
+        tries = []
+
+        @wrap
+        def call():
+            tries.append(1)
+            if len(tries) == 1:
+                raise again(timedelta(seconds=-0.2))
+
+        run = workflow(max_attempts=2, backoff=lambda *_: 0)(lambda: call()).enqueue()
+        drain()
+        assert (run.status, len(tries)) == (Status.SUCCESS, 2)
 
     def test_raising_fail_ends_the_run_even_if_attempts_remain(self, drain):
         @workflow(max_attempts=5)

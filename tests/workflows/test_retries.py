@@ -34,7 +34,7 @@ from django_durable import (
     step,
     workflow,
 )
-from django_durable.exceptions import UnexpectedStep
+from django_durable.exceptions import RepeatedCall, UnexpectedStep
 from django_durable.testing import adrain, crash_at, drain, shift
 from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.support.event_loop import worker as worker
@@ -431,7 +431,7 @@ class TestKeptCalls:
 
         async def sell():
             await arecv()
-            await charge("a" if down else "corrected")
+            await charge("a")
             await note("ship")
 
         @workflow
@@ -462,7 +462,7 @@ class TestKeptCalls:
         assert heal(fail(order, "ab")).result() == ["a", "b"]
 
     @pytest.mark.parametrize("wrap", WRAPPERS)
-    def test_workers_that_divide_a_list_anew_get_the_results_of_their_own_items(self, wrap):
+    def test_workers_that_divide_a_list_anew_repeat_no_item(self, wrap):
         async def bill_all():
             left, results, errors = list("abcdefgh"), {}, []
 
@@ -479,7 +479,13 @@ class TestKeptCalls:
                 raise errors[0]
             return results
 
-        assert heal(fail(bill_all, "a")).result() == {each: each for each in "abcdefgh"}
+        run = fail(bill_all, "a")
+        down.clear()
+        run.retry()
+        drain()
+        with pytest.raises(RepeatedCall):
+            run.result()
+        assert len(done) == len(set(done))
 
     @pytest.mark.parametrize(("is_returned", "reports"), [(True, 2), (False, 3)])
     def test_errors_that_only_seemed_to_be_handled_need_no_further_retry(self, is_returned, reports):
@@ -619,14 +625,17 @@ class TestComparingArguments:
             job.balance += 1
             await job.asave()
 
+        @step
+        def credit(owner):
+            owner.balance += 5
+            owner.save()
+
         async def bill_all(job, owners):
             async def pay(owner):
-                owner.balance += 5
-                await save.acall(owner)
+                await credit.acall(owner)
                 await pay_for(job, owner)
 
-            job.name = "running"
-            await save.acall(job)
+            await credit.acall(job)
             await gather_and_raise(*limited(pay, owners, slots))
 
         job, *owners = [Owner.objects.create(name=name) for name in ["new", *"abcdef"]]

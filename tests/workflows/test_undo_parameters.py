@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from contextlib import suppress
 from decimal import Decimal
+from itertools import chain, repeat
 
 import pytest
 
@@ -87,7 +88,7 @@ def test_undos_of_concurrent_step_calls_each_get_the_result_of_their_own_call(ch
 
 
 def test_the_undo_of_a_failed_step_gets_no_result_even_if_a_later_attempt_succeeded(charge, refunds):
-    orders = iter(["declined", "a"])
+    orders = chain(["declined"], repeat("a"))
 
     @workflow(max_attempts=2, backoff=lambda attempt, error: 0)
     def buy():
@@ -95,6 +96,8 @@ def test_the_undo_of_a_failed_step_gets_no_result_even_if_a_later_attempt_succee
         recv()
 
     run = buy.enqueue()
+    drain()
+    control.accept_arguments(run.id)
     drain()
     control.cancel(run.id)
     drain()

@@ -1,12 +1,15 @@
 """Detects that an enqueue was added to a workflow, or moved, while one of its runs was unfinished.
 
 All enqueues of a kind are recorded under one name, so a replay can give an enqueue the record of another
-function. That is harmless if the function was renamed or replaced. But if the workflow enqueues the other
-function too, it would double or swap their work.
+function. That is harmless if the function was renamed, so that its old name is gone. A lenient run also
+goes on if it was replaced, unless the run enqueues the other one too, and would double or swap their work.
 """
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
+from django_durable.core.run import Run
 from django_durable.exceptions import UnexpectedStep
 from django_durable.registry import workflows
 from django_durable.workflows.state.stop import Stop
@@ -15,9 +18,10 @@ from django_durable.workflows.state.stop import Stop
 class EnqueuedNames:
     """The workflows and tasks that one call of a workflow function has enqueued."""
 
-    def __init__(self, run_id: str, stop: Stop) -> None:
-        self._run_id = run_id
+    def __init__(self, run: Run, stop: Stop, find_line: Callable[[], str]) -> None:
+        self._run = run
         self._stop = stop
+        self._find_line = find_line
         self._names: set[str] = set()
         # By recorded name: the step number and the name of the first enqueue that took such a record.
         self._taken: dict[str, tuple[int, str]] = {}
@@ -33,13 +37,16 @@ class EnqueuedNames:
         if recorded_name in self._taken or _is_same_function(name, recorded_name):
             return
         self._taken[recorded_name] = number, name
+        if not self._run.is_lenient and workflows.knows(recorded_name):
+            self._check(recorded_name)
         for each in self._names.copy():
             self._check(each)
 
     def _check(self, name: str) -> None:
         for recorded_name, (number, taker) in self._taken.copy().items():
             if _is_same_function(name, recorded_name):
-                raise self._stop.set(UnexpectedStep(self._run_id, number, recorded_name, taker))
+                error = UnexpectedStep(self._run.id, number, recorded_name, taker, self._find_line())
+                raise self._stop.set(error)
 
 
 def _is_same_function(name: str, recorded_name: str) -> bool:

@@ -89,13 +89,11 @@ def test_a_replay_does_not_move_the_progress_backwards(is_async):
 
 
 def report_attempt(context):
-    pack()
     progress(f"attempt {context.attempt}")
-    pack()
     raise ConnectionError
 
 
-def test_a_retried_task_reports_again_between_its_recorded_steps(settings, monkeypatch):
+def test_a_retried_task_reports_again(settings, monkeypatch):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     monkeypatch.setitem(globals(), "report_attempt", task(takes_context=True, max_attempts=2)(report_attempt))
     result = report_attempt.enqueue()

@@ -79,7 +79,7 @@ def test_a_workflow_that_cancels_itself_with_cascade_also_cancels_its_children(d
 
 def test_a_child_that_cancels_its_parent_with_cascade_also_cancels_itself_and_its_siblings(drain, waits):
     siblings = []
-    child = cancels(lambda: [control.handle(workflow_id()).record.parent_id or ""], cascade=True)
+    child = cancels(lambda: [run.id], cascade=True)
 
     @workflow(name="parent")
     def parent():

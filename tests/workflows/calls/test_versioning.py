@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import logging
-
 import pytest
 
 from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow
@@ -139,13 +137,3 @@ def test_the_replay_check_names_a_recorded_patch_that_is_missing_from_the_code(d
     run, change = deploy(new)
     change(old)
     assert "patch('check')" in control.replay(run).divergence
-
-
-def test_a_replay_that_ends_before_reaching_all_recorded_calls_logs_a_warning(deploy, drain, caplog):
-    run, change = deploy(old)
-    send(run, 1, "go")
-    change(lambda: "short")
-    with caplog.at_level(logging.WARNING, "django_durable"):
-        drain()
-    assert run.result() == "short"
-    assert f"{run.id} ended without a call of" in caplog.text

@@ -340,7 +340,7 @@ def test_repeating_a_receive_after_a_lost_response_returns_the_same_message(db):
         "call_key": None,
         "output": "",
         "record_serialization": "json",
-        "fingerprints": None,
+        "digest": None,
     }
     receive = Change(claimed.fence, "update_message_received", {"topic": "a", **call})
     answers = [submit(Writer("default"), receive).wait() for _ in range(2)]

@@ -87,7 +87,7 @@ class Trial:
         faults = []
         if status == Status.SUCCESS:
             replay = control.replay(self.id)
-            problems = replay.warnings if replay.fits else [replay.divergence]
+            problems = [] if replay.fits else [replay.divergence]
             faults += [Fault("the dry run doesn't fit", problem) for problem in problems]
         elif status == Status.ERROR:
             faults.append(Fault("the run fails", str(self.run.record.error)[:500]))

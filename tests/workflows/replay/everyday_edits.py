@@ -192,7 +192,12 @@ def list_renames():
     for name in (*TASK_NAMES, *WORKFLOW_NAMES):
         yield Edit(f"rename {name}", rename(name), may_stop=(name,))
     yield Edit("move the tasks to another module", move_tasks(), may_stop=tuple(TASK_NAMES))
-    yield Edit("rename the topic", substitute(build_modules(), '"packed"', '"boxed"'), topic="boxed")
+    yield Edit(
+        "rename the topic",
+        substitute(build_modules(), '"packed"', '"boxed"'),
+        may_stop=("fulfil",),
+        topic="boxed",
+    )
 
 
 def list_safe_renames():

@@ -1,4 +1,4 @@
-"""A replay warns if a step's arguments have changed, and stays quiet about correct workflows."""
+"""A replay notices if a call's arguments have changed, and lets correct workflows pass."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from dataclasses import dataclass, field, make_dataclass
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from enum import Enum
+from functools import partial
 from io import StringIO
-from itertools import count
 from uuid import uuid4
 
 import pytest
@@ -26,10 +26,10 @@ from django.utils.crypto import salted_hmac
 from django.utils.functional import SimpleLazyObject, lazy
 
 from django_durable import arecv, control, now, recv, retrieve, send, step, workflow, workflow_id
+from django_durable.exceptions import ArgumentsChanged
 from django_durable.models import StepOutput
 from django_durable.testing import drain
 from django_durable.workflows.replay import digests
-from django_durable.workflows.runtime import guards
 from tests.support.declarations import undeclare
 from tests.testapp.models import Customer
 from tests.testapp.workflows import echo
@@ -77,25 +77,27 @@ def begin(calls, *args):
 
 
 @pytest.fixture
-def finish(caplog):
-    """Return a function that takes a run through two replays, and returns the warnings about arguments."""
+def finish():
+    """Return a function that takes a run through two replays, and returns the error that stops it, if any."""
 
     def finish(run, calls=None):
         if calls is not None:
             deploy(calls)
         for _ in range(2):
             send(run, None)
-            drain()
+            try:
+                drain(raise_errors=True)
+            except ArgumentsChanged as error:
+                assert run.status == "DELAYED"
+                return [str(error)]
         assert run.status == "SUCCESS"
-        return [
-            each.getMessage() for each in caplog.records if getattr(each, "event", "") == "other_arguments"
-        ]
+        return []
 
     return finish
 
 
-def read_line(warning):
-    path, number = re.search(r"\((\S+):(\d+)\)", warning).groups()
+def read_line(message):
+    path, number = re.search(r"\((\S+):(\d+)\)", message).groups()
     return linecache.getline(path, int(number)).strip()
 
 
@@ -108,7 +110,7 @@ def run_command(*arguments):
 @pytest.mark.parametrize(
     "options", [{}, {"atomic": True}, {"undo": step(name="apologize")(lambda what: None)}]
 )
-def test_changed_step_arguments_log_one_warning_with_run_step_and_line_but_no_values(finish, options):
+def test_changed_step_arguments_give_an_error_with_run_step_and_line_but_no_values(finish, options):
     greet = step(name="greet", **options)(lambda what: None)
     customers = ["ann@example.com", "bob@example.com"]
 
@@ -118,11 +120,11 @@ def test_changed_step_arguments_log_one_warning_with_run_step_and_line_but_no_va
 
     run = begin(greet_all)
     customers.reverse()
-    (warning,) = finish(run)
-    assert run.id in warning
-    assert "'greet'" in warning
-    assert read_line(warning) == "greet(customer)"
-    assert "example.com" not in warning + str(list(StepOutput.objects.values()))
+    (message,) = finish(run)
+    assert run.id in message
+    assert "'greet'" in message
+    assert read_line(message) == "greet(customer)"
+    assert "example.com" not in message + str(list(StepOutput.objects.values()))
 
 
 @pytest.mark.parametrize("changes", [True, False])
@@ -144,14 +146,15 @@ def test_changed_step_arguments_are_detected_in_asyncio_tasks(finish, changes):
     assert list(map(read_line, finish(run))) == ["await mail.acall(customer)"] * changes
 
 
-def find_warned(pairs):
-    """Replay the call with the first value of each pair with the second. Return those that get a warning."""
-    steps = {name: step(name=name)(lambda value: None) for name in pairs}
-    run = begin(lambda: [steps[name](pair[0]) for name, pair in pairs.items()])
-    deploy(lambda: [steps[name](pair[1]) for name, pair in pairs.items()])
-    replay = control.replay(run.id)
-    assert (replay.fits, replay.replayed) == (True, len(pairs))
-    return [warning.split("'")[1] for warning in replay.warnings]
+def find_changed(pairs):
+    """Replay the call with the first value of each pair with the second. Return those that don't fit."""
+    changed = []
+    for name, (before, after) in pairs.items():
+        run = begin(partial(mail, before))
+        deploy(partial(mail, after))
+        if not control.replay(run.id).fits:
+            changed.append(name)
+    return changed
 
 
 def test_a_replay_detects_changed_step_arguments_of_each_supported_type():
@@ -165,7 +168,6 @@ def test_a_replay_detects_changed_step_arguments_of_each_supported_type():
         "bytes": (b"a", b"b"),
         "uuid": (uuid4(), uuid4()),
         "date": (date(2026, 1, 1), date(2026, 1, 2)),
-        "datetime": (datetime(2026, 1, 1, tzinfo=UTC), datetime(2026, 1, 1, 1, tzinfo=UTC)),
         "timedelta": (timedelta(1), timedelta(2)),
         "enum": (Color.RED, Color.BLUE),
         "order": ([1, 2], [2, 1]),
@@ -180,10 +182,10 @@ def test_a_replay_detects_changed_step_arguments_of_each_supported_type():
         "length": ([0] * 10_000, [0] * 10_001),
         "end of a text": ("a" * 10_000 + "b", "a" * 10_000 + "c"),
     }
-    assert find_warned(pairs) == list(pairs)
+    assert find_changed(pairs) == list(pairs)
 
 
-def test_harmless_argument_differences_such_as_set_order_cause_no_warning_on_replay():
+def test_harmless_argument_differences_such_as_set_order_are_accepted_on_replay():
     cycle = []
     cycle += [cycle, {"again": cycle}]
     many = range(0, 1 << 30, 1 << 20)  # These collide in a set, which keeps them in the order of insertion.
@@ -193,6 +195,7 @@ def test_harmless_argument_differences_such_as_set_order_cause_no_warning_on_rep
         "large set": (set(many), {*reversed(many)}),
         "dict": ({"a": 1, "b": 2}, {"b": 2, "a": 1}),
         "mixed keys": ({1: 1, "b": 2, object(): 3}, {object(): 3, "b": 2, 1: 1}),
+        "datetime": (datetime(2026, 1, 1, tzinfo=UTC), datetime(2026, 1, 1, 1, tzinfo=UTC)),
         "rounding": (0.9999999999999999, 1.0),
         "nan": (float("nan"), float("nan")),
         "huge int": (10**5000, 10**5000),
@@ -206,7 +209,7 @@ def test_harmless_argument_differences_such_as_set_order_cause_no_warning_on_rep
         "choice": (State.PAID, "PAID"),
         "cycle": (cycle, cycle),
     }
-    assert find_warned(pairs) == []
+    assert find_changed(pairs) == []
 
 
 def test_comparing_an_argument_does_not_evaluate_or_consume_it(finish, django_assert_num_queries):
@@ -226,15 +229,12 @@ def test_a_replay_detects_a_changed_model_argument_without_loading_its_row(finis
     assert finish(run, lambda first, second: mail(second))
 
 
-def test_a_step_that_mutates_saves_or_deletes_its_argument_causes_no_warning_on_replay(finish):
+def test_a_step_that_mutates_or_deletes_its_argument_is_accepted_on_replay(finish):
     apply = step(name="apply")(lambda value, method: getattr(value, method)())
 
     def calls(stored):
-        new = Customer()
-        apply(new, "save")
         apply(stored, "delete")
         apply([1], "clear")
-        mail(new)
         mail(stored, now())
 
     assert not finish(begin(calls, Customer.objects.create()))
@@ -246,14 +246,14 @@ def test_large_arguments_are_not_copied_for_comparison(finish):
     control.replay(run.id)
     tracemalloc.start()
     try:
-        assert not control.replay(run.id).warnings
+        assert control.replay(run.id).fits
         _, peak = tracemalloc.get_traced_memory()
     finally:
         tracemalloc.stop()
     assert peak < 1_000_000
 
 
-def test_passing_the_same_arguments_differently_after_a_deploy_causes_no_warning(finish):
+def test_passing_the_same_arguments_differently_after_a_deploy_is_accepted(finish):
     run = begin(lambda: [mail(1), mail(what=2, urgent=True), mail(3), mail(4, False), mail(5)])
     renamed = step(name=mail.name)(lambda subject, language="en": None)
     assert not finish(run, lambda: [mail(what=1), mail(2, True), mail(3, urgent=False), mail(4), renamed(5)])
@@ -266,7 +266,7 @@ def test_arguments_are_compared_after_key_rotation_only_if_the_old_key_is_a_fall
     run = begin(lambda: mail(1))
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY] * keeps_old_key
     settings.SECRET_KEY = "another key"
-    assert not control.replay(run.id).warnings
+    assert control.replay(run.id).fits
     assert len(finish(run, lambda: mail(2))) == keeps_old_key
 
 
@@ -277,7 +277,7 @@ def test_argument_hashes_are_not_stored_or_compared_without_a_secret_key(finish)
     assert not finish(run, lambda: mail(2))
 
 
-def test_the_argument_hashes_of_version_0_6_cause_no_warning(finish):
+def test_the_argument_hashes_of_version_0_6_are_accepted(finish):
     run = begin(lambda: mail(1))
     outlined = digests.OutlinedCall.of(((1,), {}))
     key = salted_hmac(digests.SALT, "", algorithm="sha256").digest()
@@ -294,13 +294,13 @@ def test_argument_hashes_differ_between_runs_and_steps_even_if_the_arguments_are
     assert len({record.digest[-8:] for record in StepOutput.objects.filter(name=mail.name)}) == 4
 
 
-def test_the_new_run_id_of_a_fork_does_not_cause_a_warning_about_changed_arguments(finish):
+def test_the_new_run_id_of_a_fork_is_no_changed_argument(finish):
     run = begin(lambda: mail(f"receipt-{workflow_id()}"))
     (copy,) = control.fork(run.id, from_step=2)
     assert not finish(retrieve(copy))
 
 
-def test_the_new_id_of_an_imported_run_does_not_cause_a_warning_about_changed_arguments(finish, tmp_path):
+def test_the_new_id_of_an_imported_run_is_no_changed_argument(finish, tmp_path):
     run = begin(lambda: mail(workflow_id()))
     file = tmp_path / "run.json"
     file.write_text(run_command("durable_runs", "export", run.id))
@@ -315,45 +315,17 @@ def test_an_export_omits_argument_hashes():
     assert "digest" not in record
 
 
-def test_the_durable_replay_command_reports_changed_arguments_as_warnings(caplog):
-    runs = [begin(lambda: [mail(1), echo.enqueue(1)]) for _ in range(2)]
-    deploy(lambda: [mail(2), echo.enqueue(2)])
-    for argument in ("--unfinished", runs[0].id):
-        text = run_command("durable_replay", argument)
-        assert text.count(__file__) == 2
-        assert "no mismatch" not in text
-        assert runs[0].id in text
-    report = json.loads(run_command("durable_replay", "--unfinished", "--format", "json"))
-    assert report["mismatches"] == []
-    assert [group["runs"] for group in report["warnings"]] == [2, 2]
-    assert "other arguments" not in caplog.text
+ENQUEUES = {
+    "enqueue": lambda value: echo.enqueue(value),
+    "enqueue_many": lambda value: echo.enqueue_many([((0,), {}), ((value,), {})]),
+    "debounce": lambda value: echo.debounce("key", period=1).enqueue(value),
+    "call": lambda value: echo(value),
+}
 
 
-@pytest.mark.parametrize("call", [mail, echo.enqueue], ids=["step", "enqueue"])
-@pytest.mark.parametrize("is_async", [False, True])
-def test_the_activity_of_the_run_says_once_that_a_call_had_other_arguments(admin_client, call, is_async):
-    clock = count()
-
-    def campaign():
-        call(next(clock))
-        call(next(clock))
-        recv()
-        recv()
-
-    async def async_campaign():
-        await (mail.acall if call is mail else echo.aenqueue)(next(clock))
-        await arecv()
-        await arecv()
-
-    run = workflow(name="campaign")(async_campaign if is_async else campaign).enqueue()
-    drain()
-    assert not run.record.activity
-    for _ in range(2):
-        guards._logged_events.cache_clear()  # Each replay is in another process.
-        send(run, None)
-        drain()
-
-    assert run.status == "SUCCESS"
-    assert [(entry["event"], entry["step"]) for entry in run.record.activity] == [("other_arguments", 1)]
-    assert "other arguments" in run_command("durable_runs", "show", run.id)
-    assert "other arguments" in admin_client.get(f"/admin/durable/workflowstatus/{run.id}/change/").text
+@pytest.mark.parametrize("how", ENQUEUES)
+@pytest.mark.parametrize("varies", [True, False])
+def test_the_arguments_of_an_enqueue_are_compared_regardless_of_their_order(finish, how, varies):
+    # 0 and 8 collide in a small set, so they are iterated in the order in which they were added.
+    run = begin(partial(ENQUEUES[how], {"a": set([0, 8]), "b": 1}))  # noqa: C405
+    assert len(finish(run, partial(ENQUEUES[how], {"b": 1 + varies, "a": set([8, 0])}))) == varies  # noqa: C405

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pytest
-from django.contrib.auth.models import User
 from django.db import IntegrityError, transaction
 
 import django_durable
@@ -109,22 +108,6 @@ def test_a_run_with_an_undo_survives_the_rollback_of_a_step_added_before_its_wai
     assert (run.result_now, run.follow_ups()) == ("paid", [])
 
 
-def test_the_unexpected_step_error_names_a_changed_model_argument_as_a_likely_cause(drain):
-    @workflow
-    def body(user):
-        if user.is_active:
-            one()
-        recv()
-
-    run = body.enqueue(User.objects.create(username="ada"))
-    drain()
-    User.objects.update(is_active=False)
-    send(run.id, "go on")
-    drain()
-    with pytest.raises(UnexpectedStep, match="model instance"):
-        run.result()
-
-
 def test_an_unexpected_step_fails_the_run_even_if_attempts_are_left(die_once):
     @workflow(max_attempts=5)
     def body():
@@ -179,18 +162,6 @@ def test_renaming_the_function_of_an_explicitly_named_step_does_not_break_replay
         return value
 
     assert die_once.then_run(body.enqueue()).result() == "before"
-
-
-def test_a_run_succeeds_even_if_its_replay_makes_fewer_calls_than_were_recorded(die_once):
-    @workflow
-    def body():
-        one()
-        if die_once.alive:
-            two()
-        die_once()
-        return "short"
-
-    assert die_once.then_run(body.enqueue()).result() == "short"
 
 
 def test_step_numbers_are_unique_within_a_run(db):

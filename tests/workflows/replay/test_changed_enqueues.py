@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-import json
 
 import pytest
 
 from django_durable import arecv, control, gather, recv, send, step, workflow
 from django_durable.exceptions import UnexpectedStep
+from django_durable.models import WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import drain
 from tests.support.declarations import undeclare
@@ -62,8 +62,7 @@ def test_a_run_keeps_the_result_of_a_task_that_was_renamed_after_it_ended(monkey
             result = current.enqueue(1)
             recv()
             status = result.status
-            result.refresh()
-            return [status, result.return_value, *gather(result), look_up(result.id)]
+            return [status, *gather(result), look_up(result.id)]
 
         return fulfil
 
@@ -74,7 +73,7 @@ def test_a_run_keeps_the_result_of_a_task_that_was_renamed_after_it_ended(monkey
 
     assert control.replay(run).fits
     wake(run)
-    assert (run.result(), effects) == (["SUCCESSFUL", "sent", "sent", "sent"], ["mail"])
+    assert (run.result(), effects) == (["SUCCESSFUL", "sent", "sent"], ["mail"])
 
 
 @task
@@ -133,9 +132,8 @@ def begin_in_release(request):
     def begin_in_release(function):
         run = begin(function)
         if request.param == "0.7.0":  # It didn't record what was enqueued.
-            for row in run.record.steps.all():
-                row.fingerprints = json.dumps({"keys": json.loads(row.fingerprints)["keys"]})
-                row.save()
+            run.record.steps.update(fingerprints=None, digest=None)
+            WorkflowStatus.objects.update(is_strict=False)
         return run
 
     return begin_in_release
@@ -151,7 +149,7 @@ def test_a_run_stops_if_an_enqueue_takes_the_record_of_another_that_it_still_mak
 ):
     run = begin_in_release(build(*old))
     before = effects.copy()
-    deploy(build(*new, order=2))
+    deploy(build(*new))
 
     assert "confirm" in control.replay(run).divergence
     wake(run)
@@ -164,14 +162,14 @@ def test_a_run_stops_if_an_enqueue_takes_the_record_of_another_that_it_still_mak
     assert (run.status, effects) == ("SUCCESS", before)
 
 
-def test_a_run_continues_with_a_warning_if_the_function_was_replaced(build, begin_in_release, caplog):
+def test_only_a_run_of_an_earlier_release_continues_if_the_function_was_replaced(build, begin_in_release):
     run = begin_in_release(build("confirm", "crm"))
     deploy(build("confirm_v2", "crm"))
+    is_strict = run.record.is_strict
 
-    assert control.replay(run).fits
+    assert control.replay(run).fits != is_strict
     wake(run)
-    assert (run.status, sorted(effects)) == ("SUCCESS", ["crm", "mail"])
-    assert "other arguments" in caplog.text
+    assert (run.status, sorted(effects)) == ("ERROR" if is_strict else "SUCCESS", ["crm", "mail"])
 
 
 def test_an_alias_is_not_another_function():

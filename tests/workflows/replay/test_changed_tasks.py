@@ -431,7 +431,7 @@ def test_asyncio_tasks_find_checkpoints_recorded_by_older_releases(deployed, dra
 
 
 def test_the_replay_check_reports_an_asyncio_task_that_the_new_code_no_longer_starts(deployed):
-    run = deployed(lambda: only_these(one("a"), one("b")), lambda: only_these(other("a"), one("b")))
+    run = deployed(lambda: only_these(one("a"), one("b")), lambda: only_these(one("a"), other("b")))
     replay = control.replay(run)
     assert "'/one.2:1'" in replay.divergence
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: one_task_more(one("a"), one("b")))

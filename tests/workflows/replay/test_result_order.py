@@ -13,6 +13,7 @@ from django_durable import Status, aprogress, arecv, asleep, control, keyed, sen
 from django_durable.core.run import Run
 from django_durable.exceptions import CallLeftBehind
 from django_durable.models import StepOutput
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.testing import drain as drain_all
 from django_durable.testing import freeze
 from django_durable.workflows.replay.records import as_replayed, replayed
@@ -369,7 +370,8 @@ def test_a_call_that_was_cancelled_after_losing_a_race_is_not_executed_again_on_
         _, waiting = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
         waiting.pop().cancel()
         await asyncio.wait(tasks)
-        seen.append([row async for row in StepOutput.objects.order_by("step").values()])
+        with unsealed():
+            seen.append([row async for row in StepOutput.objects.order_by("step").values()])
         die_once()
 
     run = die_once.then_run(racing.enqueue())

@@ -509,13 +509,17 @@ def test_an_async_test_keeps_its_own_event_loop_for_steps_unless_a_timer_has_exp
     assert run.result() == [True, "approved" if is_in_time else "too late", is_in_time]
 
 
-@pytest.mark.parametrize("has_steps", [False, True])
-def test_a_django_task_records_its_timers_only_if_it_has_steps(settings, has_steps):
+async def nap():
+    await asyncio.sleep(0.01)
+
+
+def test_a_django_task_records_no_timers(settings, monkeypatch):
     pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
-    from tests.tasks.jobs import nap
+    from django_durable.tasks import task
 
-    result = nap.enqueue(has_steps)
+    monkeypatch.setitem(globals(), "nap", task(nap))
+    result = nap.enqueue()
     drain()
     assert retrieve(result.id).status == Status.SUCCESS
-    assert find_timers(result).exists() == has_steps
+    assert not find_timers(result).exists()

@@ -1,56 +1,17 @@
-"""A warning is logged if a replay drops an enqueue, snoozes forever or skips an undone step."""
+"""A warning is logged if a replay snoozes forever or skips an undone step."""
 
 from __future__ import annotations
 
-from itertools import count
-
 import pytest
 
-from django_durable import Snooze, control, recv, send, step, workflow
+from django_durable import Snooze, control, step, workflow
 from django_durable.testing import drain, fail_step
 
 pytestmark = pytest.mark.django_db
 
-clock = count()
-
 
 def warnings(caplog, event):
     return [record.getMessage() for record in caplog.records if getattr(record, "event", "") == event]
-
-
-@workflow(name="replay_warnings.child")
-def child(value):
-    pass
-
-
-ENQUEUES = {
-    "enqueue": lambda value: child.enqueue(value),
-    "enqueue_many": lambda value: child.enqueue_many([((0,), {}), ((value,), {})]),
-    "debounce": lambda value: child.debounce("key", period=1).enqueue(value),
-    "call": lambda value: child(value),
-}
-
-
-@workflow(name="replay_warnings.parent")
-def parent(how, varies):
-    now = next(clock)
-    # 0 and 8 collide in a small set, so they are iterated in the order in which they were added.
-    same = {"a": set([0, 8]), "b": 1} if now % 2 else {"b": 1, "a": set([8, 0])}  # noqa: C405
-    ENQUEUES[how](now if varies else same)
-    recv()
-    recv()
-
-
-@pytest.mark.parametrize("how", ENQUEUES)
-@pytest.mark.parametrize("varies", [True, False])
-def test_a_replayed_enqueue_warns_once_if_its_arguments_differ_from_the_recorded_ones(caplog, how, varies):
-    run = parent.enqueue(how, varies)
-    drain()
-    for _ in range(2):
-        send(run.id, None)
-        drain()
-    assert run.status == "SUCCESS"
-    assert [run.id in line for line in warnings(caplog, "other_arguments")] == ([True] if varies else [])
 
 
 @step

@@ -75,10 +75,13 @@ def test_a_step_inside_a_transaction_is_still_refused_after_the_workflow_used_as
     async def on_a_loop():
         return count()
 
+    executions = []
+
     @workflow(name="transactions.after_a_loop")
     def body():
         # only the replay uses the loop: unlike a worker, `drain` cannot record a step there
-        asyncio.run(on_a_loop()) if StepOutput.objects.exists() else count()
+        asyncio.run(on_a_loop()) if executions else count()
+        executions.append(1)
         recv()
         with pytest.raises(InsideTransaction), transaction.atomic():
             count()

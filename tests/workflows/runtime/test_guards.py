@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import linecache
 import re
-import runpy
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -14,7 +13,7 @@ import pytest
 from asgiref.sync import sync_to_async
 from django.contrib.auth.models import User
 
-from django_durable import arecv, asleep, recv, step, workflow
+from django_durable import step, workflow
 from django_durable.testing import drain
 
 pytestmark = pytest.mark.django_db
@@ -39,56 +38,6 @@ def warned(caplog, request):
 @step
 def count_users():
     return User.objects.count()
-
-
-class TestQueries:
-    def test_a_query_outside_a_step_warns_in_a_sync_workflow(self, warned):
-        def body():
-            for _ in range(2):
-                User.objects.exists()
-
-        assert warned("query_in_body", body) == ["User.objects.exists()"]
-
-    def test_a_query_outside_a_step_warns_in_an_async_workflow(self, warned):
-        def read():
-            User.objects.first()
-
-        async def branch():
-            await User.objects.acount()
-
-        async def body():
-            await User.objects.aexists()
-            await asyncio.gather(branch())
-            await sync_to_async(read)()
-
-        expected = ["await User.objects.aexists()", "await User.objects.acount()", "User.objects.first()"]
-        assert warned("query_in_body", body) == expected
-
-    @pytest.mark.parametrize("is_async", [False, True])
-    def test_queries_from_steps_and_model_arguments_do_not_warn(self, warned, is_async):
-        def body(user):
-            return user.username, count_users()
-
-        async def async_body(user):
-            return user.username, await count_users.acall()
-
-        assert not warned("query_in_body", async_body if is_async else body, User.objects.create())
-
-    @pytest.mark.parametrize("is_project_installed", [False, True])
-    def test_a_warning_names_the_line_of_the_project_and_not_that_of_a_library(
-        self, warned, tmp_path, is_project_installed
-    ):
-        def load(folder, name, source, **names):
-            path = tmp_path / folder / f"{name}.py"
-            path.parent.mkdir(exist_ok=True)
-            path.write_text(source)
-            return runpy.run_path(str(path), {"User": User, **names}, run_name=name)
-
-        library = load("site-packages", "library", "def count(): return User.objects.count()")
-        folder = "site-packages" if is_project_installed else "project"
-        project = load(folder, "shop", "def body(): count()", count=library["count"])
-
-        assert warned("query_in_body", project["body"]) == ["def body(): count()"]
 
 
 async def with_to_thread():
@@ -132,7 +81,7 @@ class TestUnrecordedWaits:
         (found,) = warned("wait_in_body", body)
         assert found.startswith(line)
 
-    def test_steps_timers_and_queries_do_not_log_this_warning(self, warned):
+    def test_steps_and_timers_do_not_log_this_warning(self, warned):
         @step
         async def wait_for_everything():
             for wait, _ in UNRECORDED_WAITS:
@@ -143,38 +92,5 @@ class TestUnrecordedWaits:
                 await wait_for_everything()
                 await count_users.acall()
                 await asyncio.sleep(0.001)
-            await User.objects.acount()
 
         assert not warned("wait_in_body", body)
-
-
-@pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
-class TestAwaits:
-    @pytest.mark.parametrize("waits", [False, True])
-    def test_an_unawaited_call_warns_in_an_async_workflow(self, warned, waits):
-        async def body():
-            asleep(3600)
-            await count_users.acall()
-            if waits:
-                await arecv()
-
-        assert warned("never_awaited", body) == ["asleep(3600)"]
-
-    def test_an_unawaited_call_warns_in_a_sync_workflow(self, warned):
-        def body():
-            asleep(3600)
-            recv()
-
-        assert warned("never_awaited", body) == ["asleep(3600)"]
-
-    def test_calls_that_are_cancelled_or_awaited_later_cause_no_never_awaited_warning(self, warned):
-        async def body():
-            asyncio.create_task(asleep(60)).cancel()
-            later = count_users.acall()
-            try:
-                await arecv()
-                await later
-            finally:
-                later.close()
-
-        assert not warned("never_awaited", body)

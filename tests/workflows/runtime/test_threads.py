@@ -38,7 +38,7 @@ CALLS = {
 
 
 @pytest.mark.parametrize("call", CALLS)
-def test_a_durable_call_from_another_thread_is_rejected_and_uses_no_step_number(call):
+def test_a_durable_call_from_another_thread_is_refused_even_if_its_error_is_ignored(call):
     @workflow(name="threads.slots")
     def body():
         with ThreadPoolExecutor(1) as pool:
@@ -47,8 +47,9 @@ def test_a_durable_call_from_another_thread_is_rejected_and_uses_no_step_number(
 
     run = body.enqueue()
     drain()
-    assert run.result() == ["AnotherThread", 8]
-    assert list(StepOutput.objects.values_list("step", flat=True)) == [1]
+    with pytest.raises(AnotherThread, match=r"threads\.slots.*test_threads\.py:\d+"):
+        run.result()
+    assert not StepOutput.objects.exists()
 
 
 def test_threads_inside_a_step_call_other_steps_as_plain_functions():
@@ -109,25 +110,21 @@ def in_a_thread():
     thread.join()
 
 
-def warnings_about_threads(caplog):
-    return [record for record in caplog.records if getattr(record, "event", "") == "thread_of_body"]
-
-
+@pytest.mark.filterwarnings("ignore::pytest.PytestUnhandledThreadExceptionWarning")
 @pytest.mark.parametrize("call_step", [in_a_pool, in_a_thread])
-def test_calling_a_step_from_a_thread_that_lacks_the_workflow_context_logs_one_warning(caplog, call_step):
+def test_calling_a_step_from_a_thread_that_lacks_the_workflow_context_is_refused(call_step):
     @workflow(name=f"threads.{call_step.__name__}")
     def body():
-        call_step()
         call_step()
 
     run = body.enqueue()
     drain()
-    [warning] = warnings_about_threads(caplog)
-    assert run.id in warning.getMessage()
+    with pytest.raises(AnotherThread, match=r"test_threads\.py:\d+"):
+        run.result()
 
 
 @pytest.mark.parametrize("call_step", [in_a_pool, in_a_thread])
-def test_calling_a_step_from_a_thread_started_by_another_step_logs_no_warning(caplog, call_step):
+def test_calling_a_step_from_a_thread_started_by_another_step_is_allowed(call_step):
     @workflow(name=f"threads.step.{call_step.__name__}")
     def body():
         step(call_step)()
@@ -135,7 +132,6 @@ def test_calling_a_step_from_a_thread_started_by_another_step_logs_no_warning(ca
     run = body.enqueue()
     drain()
     assert run.status == Status.SUCCESS
-    assert warnings_about_threads(caplog) == []
 
 
 def test_executing_a_run_patches_nothing_in_the_standard_library():

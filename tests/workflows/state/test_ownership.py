@@ -11,11 +11,13 @@ from django_durable import Cancel, Fail, Snooze, Status, retrieve, step, workflo
 from django_durable.core.run import NoLongerOwned
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.payloads.lazy_instances import unsealed
 from tests.support.worker_jobs import claim_ready, execute_claimed
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import book, echo
 
 
+@unsealed()
 def lose(run_id):
     """Another claim takes the run over."""
     WorkflowStatus.objects.filter(pk=run_id).update(claim_token=uuid4())
@@ -113,8 +115,9 @@ def test_no_outcome_is_written_after_a_worker_loses_ownership_of_the_run(db, tak
 
     @workflow(max_attempts=2 if ending == "retries" else 1)
     def body():
-        take("w")
-        stood.append(as_it_stands())
+        with unsealed():  # This stands for what others do meanwhile.
+            take("w")
+            stood.append(as_it_stands())
         return ENDINGS[ending]()
 
     body.using(id="w").enqueue()

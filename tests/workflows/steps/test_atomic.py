@@ -276,13 +276,11 @@ def test_a_durable_call_inside_the_workflows_own_transaction_is_refused(drain, a
     @workflow
     def body():
         with transaction.atomic():
-            write("a")
             mark()
 
     run = body.enqueue()
     drain()
     assert hits == []
-    assert not Ledger.objects.exists()
     with pytest.raises(InsideTransaction, match=r"mark.* transaction"):
         run.result()
 

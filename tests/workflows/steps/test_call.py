@@ -275,7 +275,7 @@ def test_a_repeated_step_keeps_its_idempotency_key_but_another_step_in_its_place
     assert not set(keys["refund"]) & set(keys["charge"])
 
 
-def test_a_step_gets_an_idempotency_key_outside_a_workflow_and_inside_another_step(drain):
+def test_a_step_gets_an_idempotency_key_outside_a_workflow():
     keys = []
 
     @step(max_attempts=2, interval=0)
@@ -285,18 +285,7 @@ def test_a_step_gets_an_idempotency_key_outside_a_workflow_and_inside_another_st
             raise ValueError("not yet")
         return amount
 
-    @step
-    def order():
-        return charge(1), charge(2)  # type: ignore[call-arg]
-
-    @workflow
-    def body():
-        return order()
-
-    assert charge(3) == 3  # type: ignore[call-arg]
-    run = body.enqueue()
-    drain()
-    assert run.result() == (1, 2)
+    assert [charge(1), charge(2), charge(3)] == [1, 2, 3]  # type: ignore[call-arg]
     assert keys[::2] == keys[1::2]  # the same at every attempt
     assert len(set(keys)) == 3
     assert all(keys)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from django_durable import Status, step, workflow
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.runs import commands
 from tests.support.worker_jobs import claim_ready, execute_claimed
 
@@ -18,7 +19,8 @@ def tries():
 
 def cancel(run):
     """From outside of the body that may be running."""
-    commands.cancel([run.id], using="default")
+    with unsealed():
+        commands.cancel([run.id], using="default")
 
 
 @pytest.mark.parametrize("atomic", [False, True])

@@ -163,14 +163,13 @@ def test_a_retry_has_all_attempts_again_and_need_not_repeat_the_steps_that_handl
     assert (run.status, keys, effects) == (Status.SUCCEEDED, [keys[0]] * 4, ["check"])
 
 
-def test_other_arguments_cause_a_warning(caplog):
+def test_a_key_is_not_reused_with_other_arguments():
     charge = build_charge()
     run = cut_off(lambda: charge(1))
     deploy(lambda: charge(2))
-    assert control.replay(run).warnings
+    assert "other arguments" in control.replay(run).divergence
     proceed(run)
-    assert "other arguments" in caplog.text
-    assert "other_arguments" not in [entry["event"] for entry in run.record.activity]  # Nothing was skipped.
+    assert (run.status, len(keys)) == (Status.DELAYED, 1)
 
 
 def test_a_retry_after_a_mismatch_does_not_repeat_a_failure_that_was_handled():
