@@ -138,6 +138,12 @@ def test_concurrent_tasks_log_once_in_each_round(read):
     assert sorted(read(execute(run))) == ["a", "b", "waiting", "waiting", "waiting"]
 
 
+def test_credentials_are_masked_as_in_an_error(read, settings):
+    settings.SERVICE_API_KEY = key = "dummy4Kq7Zt1Vw8Xn3"
+    run = say_backwards.enqueue(f"{key} at https://shop.example/?page=2&k=dummy4Zq81LmT0pXw73Rk"[::-1])
+    assert read(execute(run)) == ["******** at https://shop.example/?page=2&k=********"]
+
+
 def test_markup_and_control_characters_stay_text(admin_client):
     run = execute(say_backwards.enqueue("<script>\x1b[2J\0\u202e\ud800\nnext"[::-1]))
 

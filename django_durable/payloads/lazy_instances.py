@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, NoReturn, Protocol
 
 from django.core.exceptions import FieldDoesNotExist, ValidationError
 from django.db.models import Model
+from django.dispatch import Signal
 from django.utils.functional import SimpleLazyObject, cached_property, empty
 
 from django_durable.exceptions import PayloadUnreadable, ReferenceLost
@@ -25,6 +26,8 @@ if TYPE_CHECKING:
     Lazy = SimpleLazyObject[Model]
 else:
     Lazy = SimpleLazyObject
+
+CACHED_PROPERTIES = cached_property, functools.cached_property
 
 
 class Seal(Protocol):
@@ -44,16 +47,16 @@ class Owner(Protocol):
 
 
 class Loader(Protocol):
-    """Knows when and where the current execution of a run has to fetch its rows."""
+    """Knows where the current execution of a run has to fetch its rows."""
 
     def get_tenants(self) -> Any: ...
-
-    def note_key(self, reference: Reference) -> None: ...
 
 
 seal_here: ContextVar[Seal | None] = ContextVar("durable_seal", default=None)
 owner_here: ContextVar[Owner | None] = ContextVar("durable_owner_of_instances", default=None)
 loader_here: ContextVar[Loader | None] = ContextVar("durable_row_loader", default=None)
+key_read = Signal()  # sent when code reads the key of a `reference` that has no row yet
+borrowers: dict[int, list[Owner]] = {}  # by the id of an instance, the executing attempts that were given it
 
 
 @contextmanager
@@ -75,14 +78,14 @@ class Reference(Lazy):
     _reference: tuple[str, Any, str]  # the model's label, the primary key and the database
     _tenants: Any  # those that were active when the run got it
     _owner: Owner | None  # set for a twin
-    _borrowers: list[Owner]  # the executing attempts that have it among their arguments
     _was_missing = False  # whether the row was gone when the run began, so that even the key needs it
+    _extra_attribute = ""  # the last one that code has set on it, other than a field
 
     def __init__(
         self, label: str, key: Any, using: str, tenants: Any = None, owner: Owner | None = None
     ) -> None:
         super().__init__(functools.partial(fetch_row, label, key, using))
-        self.__dict__.update(_reference=(label, key, using), _tenants=tenants, _owner=owner, _borrowers=[])
+        self.__dict__.update(_reference=(label, key, using), _tenants=tenants, _owner=owner)
 
     @property
     def _model(self) -> type[Model]:
@@ -95,8 +98,8 @@ class Reference(Lazy):
     def _find_own(self) -> Reference:
         """Return the reference that holds the row for the current code."""
         owner = owner_here.get()
-        if owner is None and self._borrowers and not is_in_run.get():  # a thread that a step has started
-            owner = self._borrowers[-1]
+        if owner is None and not is_in_run.get():  # A step's own threads don't inherit the variables.
+            owner = next(reversed(borrowers.get(id(self), ())), None)
         return self if owner is None or owner is self._owner else owner.get_twin(self)
 
     def _find_seal(self) -> Seal | None:
@@ -149,6 +152,8 @@ class Reference(Lazy):
             return getattr(instance, name)
         if name in ("__class__", "_meta"):
             return self._model if name == "__class__" else self._model._meta
+        if name == "_is_pk_set":  # hash() calls this.
+            return lambda *_: True
         if name in (key := self._name_key()):
             return self._read_key(key[name])
         if seal := self._find_seal():
@@ -164,8 +169,8 @@ class Reference(Lazy):
     def _read_key(self, value: Any) -> Any:
         if self._was_missing:
             self._load()
-        elif (loader := loader_here.get()) is not None and seal_here.get() is None:
-            loader.note_key(self._find_own())
+        elif seal_here.get() is None:
+            key_read.send(Reference, reference=self._find_own())
         return value
 
     def _get_without_row(self, name: str, seal: Seal) -> Any:
@@ -179,7 +184,7 @@ class Reference(Lazy):
         attribute = getattr_static(model, name, empty)
         if attribute is empty:
             raise AttributeError(f"{self!r} has no attribute {name!r} in a workflow function")
-        if isinstance(attribute, cached_property | functools.cached_property):
+        if isinstance(attribute, CACHED_PROPERTIES):
             return attribute.func(self)  # A cached value would reach the steps.
         return attribute.__get__(self, model) if hasattr(type(attribute), "__get__") else attribute
 
@@ -189,7 +194,9 @@ class Reference(Lazy):
             return
         if seal := self._find_seal():
             seal.check(f"assigned {self._reference[0]}.{name}")
-        setattr(self._load(), name, value)
+        setattr(instance := self._load(), name, value)
+        if name in vars(instance) and not _is_field(self._model, name):
+            self._find_own().__dict__["_extra_attribute"] = name
 
     def __str__(self) -> str:
         return self._model.__str__(self) if self._find_seal() else str(self._load())  # type: ignore[arg-type]

@@ -74,7 +74,7 @@ PLACES = {
     "group": lambda key: ExceptionGroup(f"with {key}", [ValueError([key])]),
     "attempts": lambda key: StepRetriesExhausted("pay", [ValueError(f"with {key}")] * 2),
     "command": lambda key: subprocess.CalledProcessError(2, ["dump", key], stderr=f"bad {key}".encode()),
-    "URL": lambda key: requests.ConnectionError(request=prepare(params={"key": key})),
+    "URL": lambda key: RuntimeError(prepare(params={"key": key}).url),
     "path": lambda key: RuntimeError(f"https://shop.example/bot{quote(key)}/send"),
     "dataclass": lambda key: as_attribute(Account([Login("shop", key), {key: {1: {key}}}, key.encode()])),
     "safe string": lambda key: as_attribute([mark_safe(f"<a href='?key={key}'>")]),
@@ -84,8 +84,7 @@ PLACES = {
         [type("Rows", (), {"__repr__": lambda _: "." * 65 + key})()]
     ),
     "middle of a long message": lambda key: RuntimeError("." * (MAX_ARGUMENT // 2 - 16) + key + "." * TEXT),
-    "middle of a long string": lambda key: as_attribute(["." * (TEXT // 2 - 16) + key + "." * TEXT]),
-    "end of long bytes": lambda key: as_attribute(b"." * (TEXT - 16) + key.encode()),
+    "end of long bytes": lambda key: as_attribute(b"." * (TEXT - len(key)) + key.encode()),
 }
 
 

@@ -2,27 +2,27 @@
 
 from __future__ import annotations
 
-import json
+from urllib.error import HTTPError
 
 import httpx2
 import pytest
 import requests
 
 from django_durable import sleep, step, workflow
-from django_durable.payloads.error_state import TEXT
 from django_durable.payloads.serializer import decode_error, encode_error
 from django_durable.testing import advance
 
 URL = "https://shop.example/"
 MASK = "********"
+TOKEN = "dummy4Zq81LmT0pXw73Rk"
 
 
-def fail_in_requests(**options):
-    return requests.ConnectionError(request=requests.Request("POST", URL, **options).prepare())
+def fail_in_requests(url=URL, **options):
+    return requests.ConnectionError(request=requests.Request("POST", url, **options).prepare())
 
 
-def fail_in_httpx(**options):
-    request = httpx2.Request("POST", URL, **options)
+def fail_in_httpx(url=URL, **options):
+    request = httpx2.Request("POST", url, **options)
     return httpx2.HTTPStatusError("refused", request=request, response=httpx2.Response(400, request=request))
 
 
@@ -30,53 +30,7 @@ def store(error):
     return decode_error(encode_error(error))
 
 
-def read_body(error):
-    body = error.request.content if isinstance(error, httpx2.HTTPError) else error.request.body
-    return body.decode() if isinstance(body, bytes) else body
-
-
 with_each_library = pytest.mark.parametrize("fail", [fail_in_requests, fail_in_httpx])
-
-
-@with_each_library
-def test_the_secret_fields_of_a_form_are_masked(fail):
-    error = fail(data={"client_secret": "a &b", "scope": "read", "user[password]": "c"})
-    assert read_body(store(error)) == f"client_secret={MASK}&scope=read&user%5Bpassword%5D={MASK}"
-    assert "a+%26b" in read_body(error)
-
-
-@with_each_library
-def test_the_secret_fields_of_json_are_masked_at_any_depth_and_it_can_still_be_parsed(fail):
-    rest = {"name": 'Zoë "a&token=b"', "max_tokens": 7, "key": "k"}
-    sent = {"users": [{"Password": 'p"\\'}], "$api key": "é", "files": [f"{URL}?a=1&token=t"], **rest}
-    assert json.loads(read_body(store(fail(json=sent)))) == {
-        "users": [{"Password": MASK}],
-        "$api key": MASK,
-        "files": [f"{URL}?a=1&token={MASK}"],
-        **rest,
-    }
-
-
-@pytest.mark.parametrize(
-    ("body", "stored"),
-    [
-        ('{\n  "token" :\n  "t"\n}', f'{{\n  "token" :\n  "{MASK}"\n}}'),
-        ("user[password]=p&a=b", f"user[password]={MASK}&a=b"),
-        (bytes(range(256)), bytes(range(256))),
-        (None, None),
-    ],
-    ids=["indented JSON", "unquoted form", "binary", "none"],
-)
-def test_a_body_that_the_project_has_encoded_is_masked_too(body, stored):
-    assert store(fail_in_requests(data=body)).request.body == stored
-
-
-@pytest.mark.parametrize("convert", [str, str.encode])
-def test_both_ends_of_a_body_that_is_too_large_to_store_are_masked(convert):
-    body = json.dumps({"token": "hunter2", "rows": ["x"] * TEXT, "password": "hunter2"})
-    stored = read_body(store(fail_in_requests(data=convert(body))))
-    assert stored.startswith(f'{{"token": "{MASK}"')
-    assert "hunter2" not in stored
 
 
 @with_each_library
@@ -92,22 +46,52 @@ def test_the_keys_of_ordinary_data_are_not_taken_for_headers():
     assert store(ValueError(details)).args == (details | {"Ocp-Apim-Subscription-Key": MASK},)
 
 
+@with_each_library
+@pytest.mark.parametrize("kind", ["data", "json"])
+def test_a_body_is_not_stored_and_reading_it_raises_an_error(fail, kind):
+    error = fail(**{kind: {"pin": "hunter2"}})
+    stored = store(error).request
+    assert "hunter2" not in f"{vars(stored)}{encode_error(error)}"
+    with pytest.raises((AttributeError, httpx2.RequestNotRead)):
+        getattr(stored, "body" if fail is fail_in_requests else "content")
+
+
+def test_a_request_without_a_body_still_has_none():
+    assert store(fail_in_requests()).request.body is None
+
+
+@pytest.mark.parametrize("fail", [fail_in_requests, fail_in_httpx, None])
+def test_a_query_string_is_masked_by_the_form_of_its_values(fail):
+    url = f"{URL}?page=2&sort=created_at_descending&k={TOKEN}"
+    error = fail(url) if fail else HTTPError(url, 402, "refused", {}, None)
+    error.add_note(f"Failed for url: {url}")
+    assert TOKEN not in encode_error(error)
+    stored = store(error)
+    assert str(stored.request.url if fail else stored.url) == url.replace(TOKEN, MASK)
+
+
+def test_a_link_that_an_error_has_as_its_own_attribute_stays():
+    error = fail_in_requests(link := f"{URL}?cursor={TOKEN}")
+    error.next_page = link
+    assert store(error).next_page == link
+
+
 @step
 def log_in():
-    raise fail_in_requests(json={"user": "ada", "password": "hunter2"})
+    raise fail_in_requests(f"{URL}?k={TOKEN}")
 
 
 @workflow
-def read_request_body():
+def read_request():
     try:
         log_in()
     except requests.ConnectionError as error:
-        first = step(read_body)(error)
+        first = step(name="echo")(lambda url: url)(error.request.url)
         sleep(3600)
-        return [first, read_body(error)]
+        return [first, error.request.url]
 
 
-def test_a_workflow_sees_the_same_masked_body_before_and_after_a_replay(db):
-    run = read_request_body.enqueue()
+def test_a_workflow_sees_the_same_masked_request_before_and_after_a_replay(db):
+    run = read_request.enqueue()
     advance(4000)
-    assert [json.loads(body) for body in run.result()] == [{"user": "ada", "password": MASK}] * 2
+    assert run.result() == [f"{URL}?k={MASK}"] * 2

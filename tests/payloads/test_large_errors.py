@@ -1,4 +1,4 @@
-"""Any error is stored with bounded work. What fits comes back whole, and a note names what was cut."""
+"""Any error is stored with bounded work. What fits comes back whole, and a note names what was left out."""
 
 from __future__ import annotations
 
@@ -12,7 +12,8 @@ import pytest
 from django.test import override_settings
 
 from django_durable import Status, step, workflow
-from django_durable.exceptions import repetition
+from django_durable.exceptions import StepRetriesExhausted, repetition
+from django_durable.payloads.error_state import TEXT
 from django_durable.payloads.serializer import decode_error, encode_error
 from django_durable.tasks import task
 from django_durable.testing import drain
@@ -62,23 +63,47 @@ def count_calls(function, *args):
 
 @pytest.mark.parametrize("convert", [list, tuple, set, dict.fromkeys])
 def test_a_container_that_fits_comes_back_whole(convert):
-    error = store(as_attribute(convert(range(8000))))
-    assert error.details == convert(range(8000))
+    error = store(as_attribute(convert(range(60_000))))
+    assert error.details == convert(range(60_000))
     assert not hasattr(error, "__notes__")
 
 
-def test_a_list_that_does_not_fit_is_cut_and_leaves_room_for_the_rest():
-    error = as_attribute(list(range(100_000)))
+def test_a_list_that_does_not_fit_is_left_out_and_leaves_room_for_the_rest():
+    error = as_attribute([str(number) * TEXT for number in range(5)])
     error.report = "x" * 100_000
     error = store(error)
-    assert (error.details, len(error.report)) == (list(range(5000)), 100_000)
-    assert "part of details" in error.__notes__[0]
+    assert (hasattr(error, "details"), len(error.report)) == (False, 100_000)
+    assert "details (list)" in error.__notes__[0]
 
 
-def test_a_registered_error_may_be_larger_and_also_says_what_was_cut():
-    error = store(Registered(["x" * 200] * 6000))
-    assert (type(error), len(error.args[0])) == (Registered, 5000)
-    assert "registered data" in error.__notes__[0]
+def test_an_argument_that_does_not_fit_cannot_be_mistaken_for_a_list():
+    error = store(ValueError([str(number) * TEXT for number in range(5)], 7))
+    with pytest.raises(TypeError, match="TooLargeToStore"):
+        list(error.args[0])
+    assert (error.args[1], "args[0] (list)" in error.__notes__[0]) == (7, True)
+
+
+@pytest.mark.parametrize("character", ["x", b"x"])
+def test_a_text_is_stored_whole_or_cannot_be_used(character):
+    shared = Node([])
+    error = as_attribute([character * TEXT, character * (TEXT + 1), shared, shared])
+    for _ in range(2):  # A workflow that doesn't catch the error stores it again.
+        error = store(error)
+        whole, left_out, first, second = error.details
+        assert (whole, first) == (character * TEXT, second)
+        with pytest.raises(TypeError, match="TooLargeToStore"):
+            len(left_out)
+        assert "part of details" in error.__notes__[0]
+
+
+def test_the_errors_of_a_retried_step_come_back_whole():
+    error = store(StepRetriesExhausted("pay", [as_attribute(list(range(6000)))] * 2))
+    assert error.errors[-1].details == list(range(6000))
+
+
+def test_a_registered_error_may_be_larger():
+    error = store(Registered(rows := [str(number) * TEXT for number in range(5)]))
+    assert (type(error), error.args[0]) == (Registered, rows)
 
 
 @pytest.mark.parametrize("details", [Report(quantity=["required"]), defaultdict(list, quantity=["required"])])
@@ -128,7 +153,7 @@ def test_an_argument_is_kept_if_its_repr_leaves_out_the_references(kind):
 def test_a_long_list_of_one_row_is_not_taken_for_a_circular_value():
     rows = [{"id": 1}] * 600_000
     error = ValueError(rows)
-    assert store(error).args[0][:2] == rows[:2]
+    store(error)
     assert error.args[0] is rows
 
 

@@ -59,12 +59,12 @@ def test_a_workflow_takes_and_returns_instances(drain) -> None:
         return entry
 
     @workflow(name="references.double")
-    def body(entry: Ledger) -> int:
-        return double(entry).amount
+    def body(entry: Ledger) -> Ledger:
+        return double(entry)
 
     run = body.enqueue(Ledger.objects.create(run_id="r", step="s", amount=4))
     drain()
-    assert run.result() == 8
+    assert run.result().amount == 8
 
 
 def test_a_safestring_is_restored_as_a_safestring_and_a_lazy_translation_as_translated_text() -> None:

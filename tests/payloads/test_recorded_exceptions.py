@@ -282,7 +282,7 @@ def test_an_error_and_its_causes_share_one_size_budget():
     error = broken.Declined(1, "x")
     for _ in range(10):
         cause, error = error, broken.Declined(1, "x")
-        error.detail = "a" * 200_000
+        error.detail = "a" * (SIZE_BUDGET * 2 // 5)
         error.__cause__ = cause
     text = describe(error)
     assert SIZE_BUDGET // 2 < len(text) < 2 * SIZE_BUDGET
@@ -331,9 +331,9 @@ def test_a_huge_message_is_truncated_in_the_middle_and_the_error_keeps_its_type(
 
 
 @pytest.mark.slow
-def test_an_oversized_exception_argument_is_truncated_and_named_in_a_note():
+def test_an_oversized_exception_argument_is_left_out_and_named_in_a_note():
     back = again(ValueError(["a" * 10**8]))
-    assert (type(back), len(back.args[0][0]) < TRACEBACK + 100) == (ValueError, True)
+    assert (type(back), isinstance(back.args[0][0], str)) == (ValueError, False)
     assert "part of args[0] (list)" in back.__notes__[0]
 
 
@@ -351,7 +351,7 @@ def test_credentials_in_a_list_of_headers_are_not_stored():
 
 def test_an_oversized_exception_attribute_is_named_in_a_note_on_the_restored_error():
     error = broken.Declined(1, "x")
-    error.detail = "a" * 10**6
+    error.detail = "a" * SIZE_BUDGET
     assert "detail (str)" in again(error).__notes__[0]
 
 

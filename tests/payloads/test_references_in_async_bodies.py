@@ -4,13 +4,24 @@ from __future__ import annotations
 
 import pytest
 from asgiref.sync import async_to_sync
+from django.test import override_settings
 
 from django_durable import Status, aread_stream, arecv, send, step, workflow, write_stream
 from django_durable.exceptions import ReferenceLost
 from django_durable.payloads.lazy_instances import Reference
+from django_durable.tasks import task
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db
+
+
+TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+
+with override_settings(TASKS=TASKS):
+
+    @task
+    async def read_in_a_task(entries):
+        return entries[0].amount
 
 
 @pytest.fixture
@@ -18,10 +29,15 @@ def entry():
     return Ledger.objects.create(run_id="r", step="s", amount=4)
 
 
-def test_an_async_workflow_can_read_its_model_arguments(drain, entry):
+@step
+async def read(entry):
+    return entry.amount
+
+
+def test_an_async_step_can_read_its_workflows_model_arguments(drain, entry):
     @workflow(name="rows.argument")
     async def body(entries):
-        return entries[0].amount
+        return await read(entries[0])
 
     run = body.enqueue([entry])
     drain()
@@ -39,14 +55,14 @@ def test_instances_returned_by_a_step_are_readable_in_an_async_replay(die_once, 
     @workflow(name="rows.replay")
     async def body():
         loaded = await load.acall()
-        seen.append(loaded.amount if loaded == entry else next(iter(loaded)).amount)
         die_once()
+        seen.append(await read(loaded if loaded == entry else next(iter(loaded))))
 
     run = die_once.then_run(body.enqueue())
-    assert (run.status, seen) == (Status.SUCCESS, [4, 4])
+    assert (run.status, seen) == (Status.SUCCESS, [4])
 
 
-def test_an_async_workflow_can_read_a_row_that_a_recorded_error_holds(die_once, entry):
+def test_an_async_step_can_read_a_row_that_a_recorded_error_holds(die_once, entry):
     seen = []
 
     @step
@@ -58,7 +74,7 @@ def test_an_async_workflow_can_read_a_row_that_a_recorded_error_holds(die_once, 
         try:
             await refuse.acall()
         except ValueError as error:
-            seen.append(error.args[0].amount)
+            seen.append(await read(error.args[0]))
         die_once()
 
     assert die_once.then_run(body.enqueue()).status == Status.SUCCESS
@@ -69,7 +85,7 @@ def test_a_deleted_row_raises_reference_lost_only_at_its_first_use(drain, entry)
     @workflow(name="rows.gone")
     async def body(entry):
         try:
-            return entry.amount
+            return await read(entry)
         except ReferenceLost as lost:
             return lost.label
 
@@ -79,15 +95,23 @@ def test_a_deleted_row_raises_reference_lost_only_at_its_first_use(drain, entry)
     assert run.result() == "testapp.Ledger"
 
 
-def test_an_async_workflow_can_read_a_row_that_it_received_in_a_message(drain, entry):
+def test_an_async_step_can_read_a_row_that_was_received_in_a_message(drain, entry):
     @workflow(name="rows.message")
     async def body():
-        return (await arecv()).amount
+        return await read(await arecv())
 
     run = body.enqueue()
     send(run.id, entry)
     drain()
     assert run.result() == 4
+
+
+def test_an_async_task_can_read_its_model_arguments(drain, entry, settings):
+    settings.TASKS = TASKS
+    result = read_in_a_task.enqueue([entry])
+    drain()
+    result.refresh()
+    assert result.return_value == 4
 
 
 def test_aresult_and_aread_stream_return_loaded_model_instances_outside_a_workflow(drain, entry):

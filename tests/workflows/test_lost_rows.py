@@ -85,7 +85,7 @@ def test_undos_and_failure_handlers_can_read_the_primary_key_of_a_deleted_child_
 
     @workflow
     def handler(run):
-        note(run.arguments()["row"])
+        step(note)(run.arguments()["row"])
 
     @workflow(about="row", on_failure=handler)
     def book(row):

@@ -1,10 +1,12 @@
-"""Finds the fields of a model instance that have been changed but not saved."""
+"""Finds the fields of a model instance that have been changed but not saved, and reloads the others."""
 
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 from collections.abc import Iterable
 from functools import partial
+from inspect import getattr_static
 from typing import Any
 
 from django.core.files import File
@@ -13,18 +15,22 @@ from django.db.models import Model
 
 from django_durable.database import tenants
 from django_durable.database.retry import retry_on_outage
+from django_durable.payloads.lazy_instances import CACHED_PROPERTIES
 from django_durable.payloads.model_rows import fetch_rows, find_primary, list_key_names
 from django_durable.payloads.outlines import SCALARS
+from django_durable.workflows.instances.loading import list_schemas
+from django_durable.workflows.instances.search import is_saved
 
 
 class Baseline:
     """The values with which an instance was last loaded or saved."""
 
-    def __init__(self, instance: Model) -> None:
-        self._values = _read_fields(instance)
-        self._tenants = tenants.get_active()
+    def __init__(self, instance: Model | None) -> None:
+        """Without an instance, every value counts as a change until it has been found in the row."""
+        self._values = {} if instance is None else _read_fields(instance)
+        self.tenants = tenants.get_active()
 
-    def note_save(self, instance: Model, names: Iterable[str] | None) -> None:
+    def note_save(self, instance: Model, names: Iterable[str] | None = None) -> None:
         saved = names and {instance._meta.get_field(name).attname for name in names}  # type: ignore[union-attr]
         self._values.update(each for each in _read_fields(instance).items() if not saved or each[0] in saved)
 
@@ -41,12 +47,49 @@ class Baseline:
         """
         if not (changed := self.list_changed(instance)):
             return []
-        using = find_primary(type(instance), instance._state.db, instance)
-        fetch = tenants.bind_to(partial(fetch_rows, type(instance), [instance.pk], using), self._tenants)
-        # After an outage, only a whole transaction can be repeated.
-        [row] = fetch() if connections[using].in_atomic_block else retry_on_outage(fetch, using)
+        [row] = self.fetch([instance])
         stored = {} if row is None else _read_fields(row)
         return [name for name in changed if name in stored and stored[name] == self._values[name]]
+
+    def fetch(self, instances: list[Model]) -> list[Model | None]:
+        """Return the rows of instances from one table, under the tenant that this one was loaded in."""
+        model, keys = type(instances[0]), [each.pk for each in instances]
+        using = find_primary(model, instances[0]._state.db, instances[0])
+        fetch = tenants.bind_to(partial(fetch_rows, model, keys, using), self.tenants)
+        # After an outage, only a whole transaction can be repeated.
+        return fetch() if connections[using].in_atomic_block else retry_on_outage(fetch, using)
+
+    def follow(self, instance: Model, row: Model) -> None:
+        """Give the instance's unchanged fields the values of its row, and drop what is outdated by that."""
+        current, stored = _read_fields(instance), _read_fields(row)
+        related = instance._state.fields_cache
+        for field in (each for each in instance._meta.concrete_fields if each.attname in stored):
+            name, value = field.attname, current.get(field.attname, ...)
+            # An open file has to be read from its start again.
+            is_outdated = stored[name] != value or isinstance(vars(instance).get(name), File)
+            if is_outdated and value == self._values.get(name, ...):
+                vars(instance)[name] = vars(row)[name]
+                related.pop(field.name, None)
+        self._values = stored
+        for name in [name for name, each in related.items() if each is None]:
+            del related[name]
+        for name in [*vars(instance)]:
+            if isinstance(getattr_static(type(instance), name, None), CACHED_PROPERTIES):
+                del vars(instance)[name]
+
+
+def reload_in_place(watched: Iterable[tuple[Model, Baseline]]) -> None:
+    """Let instances follow their rows, with one query for each table. Those of deleted rows don't change."""
+    groups: defaultdict[tuple[Any, ...], list[tuple[Model, Baseline]]] = defaultdict(list)
+    for instance, baseline in watched:
+        if is_saved(instance):
+            place = type(instance), instance._state.db, *list_schemas(baseline.tenants)
+            groups[place].append((instance, baseline))
+    for group in groups.values():
+        rows = group[0][1].fetch([instance for instance, _ in group])
+        for (instance, baseline), row in zip(group, rows, strict=True):
+            if row is not None:
+                baseline.follow(instance, row)
 
 
 def _read_fields(instance: Model) -> dict[str, Any]:

@@ -7,72 +7,75 @@ what the function has assigned, and the run has to wait for other code.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from itertools import islice
 from typing import Any
-from weakref import finalize
+from weakref import ref
 
 from django.db.models import Model
 from django.db.models.signals import post_init
-from django.utils.functional import empty
 
-from django_durable.payloads.lazy_instances import Reference, get_loaded, owner_here
-from django_durable.workflows.instances.changes import Baseline
-from django_durable.workflows.instances.loading import load_in_advance, reload_in_place
-from django_durable.workflows.instances.search import find_instances, is_saved
+from django_durable.payloads.lazy_instances import Reference, borrowers, owner_here
+from django_durable.workflows.instances.changes import Baseline, reload_in_place
+from django_durable.workflows.instances.search import find_instances, is_saved, list_loaded
+
+MAX_RELOADED = 200  # how many of the function's latest instances follow their rows, besides a step's own
 
 
 class FunctionInstances:
     """The model instances of one call of a lenient run's function, including those that it has queried."""
 
-    def __init__(self, *, is_async: bool) -> None:
-        self._is_async = is_async
-        self._references: dict[int, Reference] = {}  # the lazy instances that it has used
-        self._baselines: dict[int, Baseline] = {}  # by the id of the instance
+    def __init__(self, workflow: str) -> None:
+        self.workflow = workflow
+        self._watched: dict[int, tuple[ref[Model], Baseline]] = {}  # by the id of the instance
         post_init.connect(_note_new_instance)
 
     def get_twin(self, reference: Reference) -> Reference:
-        self._references[id(reference)] = reference
         return reference
 
     def watch(self, instance: Model) -> None:
-        if id(instance) not in self._baselines:
-            finalize(instance, self._baselines.pop, id(instance), None)
-        self._baselines[id(instance)] = Baseline(instance)
+        self._add(instance, Baseline(instance))
+
+    def _add(self, instance: Model, baseline: Baseline) -> Baseline:
+        key = id(instance)
+        self._watched[key] = ref(instance, lambda _: self._watched.pop(key, None)), baseline
+        return baseline
+
+    def get_baseline(self, instance: Model) -> Baseline | None:
+        return self._watched[id(instance)][1] if id(instance) in self._watched else None
 
     def note_save(self, instance: Model, names: Iterable[str] | None) -> None:
-        if (baseline := self._baselines.get(id(instance))) is not None:
+        if baseline := self.get_baseline(instance):
             baseline.note_save(instance, names)
 
-    def find_assignment(self, given: Iterable[Any]) -> str | None:
-        """Return the name of a field that the function has changed in these instances or in related ones."""
-        instances, seen = list(given), set()
-        for each in instances:
-            instance = get_loaded(each) if type(each) is Reference else each
-            if instance is None or id(instance) in seen or not is_saved(instance):
-                continue
-            seen.add(id(instance))
-            baseline = self._baselines.get(id(instance))
-            if baseline is not None and (unsaved := baseline.list_unsaved(instance)):
-                return f"{instance._meta.label}.{unsaved[0]}"
-            instances += find_instances(instance._state.fields_cache.values())
-        return None
-
-    def forget_values(self, given: Iterable[Any]) -> None:
-        """Note that an attempt of a step has had these instances, whose changes aren't the function's."""
+    def find_assignment(self, given: Sequence[Any]) -> str | None:
+        """Before a step, return the name of an attribute whose new value wouldn't reach it."""
         for each in given:
-            if type(each) is not Reference:
-                self.watch(each)
+            if type(each) is Reference and each._extra_attribute:
+                return f"{each._meta.label}.{each._extra_attribute}"
+        own = self._reload(given)
+        changes = (f"{each._meta.label}.{name}" for each, old in own for name in old.list_changed(each))
+        return next(changes, None)
 
     def reload(self, given: Sequence[Any]) -> None:
-        """After a step, let the function see the current rows. `given` has the step's instances."""
-        used = [*self._references.values()]
-        outdated = [each for each in used if not (each._is_tenant or self.find_assignment([each]))]
-        for reference in outdated:
-            reference.__dict__["_wrapped"] = empty
-            self._references.pop(id(reference), None)
-        if self._is_async:
-            load_in_advance(outdated)
-        reload_in_place(each for each in given if type(each) is not Reference and is_saved(each))
-        self.forget_values(given)
+        """After a step, show the function the current rows, without the changes of a failed attempt."""
+        for instance, baseline in self._list_idle(find_instances(given)):
+            baseline.note_save(instance)
+        self._reload(given)
+
+    def _reload(self, given: Sequence[Any]) -> list[tuple[Model, Baseline]]:
+        """Reload the instances that no step is using, and return those among the given ones."""
+        own = self._list_idle(list_loaded(given))
+        latest = [instance() for instance, _ in islice(reversed(self._watched.copy().values()), MAX_RELOADED)]
+        reload_in_place({id(each[0]): each for each in own + self._list_idle(latest)}.values())
+        return own
+
+    def _list_idle(self, instances: Iterable[Any]) -> list[tuple[Model, Baseline]]:
+        idle = [each for each in instances if issubclass(type(each), Model) and id(each) not in borrowers]
+        # A copy has no baseline, and keeps its values.
+        return [
+            (each, self.get_baseline(each) or self._add(each, Baseline(None)))
+            for each in filter(is_saved, idle)
+        ]
 
 
 def _note_new_instance(instance: Model, **_: Any) -> None:

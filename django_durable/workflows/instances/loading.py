@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 from contextlib import suppress
-
-from django.db.models import Model
+from weakref import WeakValueDictionary
 
 from django_durable.database import tenants
 from django_durable.exceptions import PayloadUnreadable, ReferenceLost
 from django_durable.payloads.lazy_instances import Reference, get_loaded
-from django_durable.payloads.model_rows import fetch_rows, find_primary
+from django_durable.payloads.model_rows import fetch_rows
 
 
 class RowLoader:
@@ -22,7 +21,7 @@ class RowLoader:
     """
 
     def __init__(self) -> None:
-        self._by_table: dict[str, dict[int, Reference]] = {}  # the instances whose keys have been read
+        self._by_table: dict[str, WeakValueDictionary[int, Reference]] = {}  # those whose keys were read
 
     @property
     def has_read_keys(self) -> bool:
@@ -35,13 +34,13 @@ class RowLoader:
     def note_key(self, reference: Reference) -> None:
         meta = reference._model._meta
         for model in (meta.model, *meta.all_parents):
-            self._by_table.setdefault(model._meta.db_table, {})[id(reference)] = reference
+            self._by_table.setdefault(model._meta.db_table, WeakValueDictionary())[id(reference)] = reference
 
     def load_before(self, sql: str) -> None:
         """Fetch the rows that this statement may be about to change."""
         if sql.lstrip()[:6].upper() != "SELECT":
             for table in [each for each in self._by_table.copy() if each in sql]:
-                load_rows(self._by_table.pop(table, {}).values())
+                load_rows(self._by_table.pop(table, WeakValueDictionary()).values())
 
 
 def load_rows(references: Iterable[Reference]) -> list[Reference]:
@@ -74,21 +73,8 @@ def is_from_other_tenant(reference: Reference) -> bool:
     """Return whether the code has switched tenants. The instance's key may name another row in this one."""
     if not reference._tenants or reference._is_tenant:
         return False
-    return _list_schemas(reference._tenants) != _list_schemas(tenants.get_active())
+    return list_schemas(reference._tenants) != list_schemas(tenants.get_active())
 
 
-def _list_schemas(active: tenants.Tenants) -> list[str]:
+def list_schemas(active: tenants.Tenants) -> list[str]:
     return [each.tenant.schema_name for each in active.values()]
-
-
-def reload_in_place(instances: Iterable[Model]) -> None:
-    """Give ordinary instances the current values of their rows, with one query for each table."""
-    groups: defaultdict[tuple[type[Model], str], list[Model]] = defaultdict(list)
-    for instance in instances:
-        groups[type(instance), find_primary(type(instance), instance._state.db, instance)].append(instance)
-    for (model, using), group in groups.items():
-        for instance, row in zip(group, fetch_rows(model, [each.pk for each in group], using), strict=True):
-            if row is not None:
-                names = [field.attname for field in model._meta.concrete_fields]
-                vars(instance).update({name: vars(row)[name] for name in names if name in vars(row)})
-                instance._state.fields_cache = {}

@@ -13,10 +13,16 @@ from typing import Any
 
 from django.db.models import Model, QuerySet
 
-from django_durable.payloads.lazy_instances import Reference
+from django_durable.payloads.lazy_instances import Reference, get_loaded
 from django_durable.payloads.outlines import SCALARS
 
 DICT_VALUES: Any = type({}.values())
+
+
+def list_loaded(found: Iterable[Any]) -> list[Model]:
+    """Return these instances, with each lazy one replaced by the instances that it has loaded, if any."""
+    rows = [get_loaded(each) if type(each) is Reference else each for each in found]
+    return [each for each in find_instances(rows) if type(each) is not Reference]
 
 
 def is_saved(instance: Model) -> bool:
@@ -24,7 +30,7 @@ def is_saved(instance: Model) -> bool:
 
 
 def find_instances(values: Iterable[Any]) -> list[Any]:
-    """Return the instances among these values and nested in them, whether they are lazy or not."""
+    """Return the instances among these values and nested in them, and the related ones that those hold."""
     found = []
     seen: dict[int, Any] = {}
     todo = [(value, True) for value in values]
@@ -33,8 +39,12 @@ def find_instances(values: Iterable[Any]) -> list[Any]:
         if (type(kind) is type and kind in SCALARS) or id(value) in seen:  # A metaclass can be unhashable.
             continue
         seen[id(value)] = value
-        if kind is Reference or issubclass(kind, Model):
+        if kind is Reference:
             found.append(value)
+        elif issubclass(kind, Model):
+            found.append(value)
+            prefetched = vars(value).get("_prefetched_objects_cache", {})
+            todo += [(each, False) for each in [*value._state.fields_cache.values(), *prefetched.values()]]
         else:
             is_call = kind is MethodType or issubclass(kind, partial)
             todo += [(each, is_call) for each in _list_members(value, is_open=is_open)]

@@ -12,26 +12,23 @@ from typing import Any
 from django.db.models import Model
 
 from django_durable import compat
-from django_durable.payloads.lazy_instances import Reference, get_loaded
+from django_durable.payloads.lazy_instances import Reference
 from django_durable.payloads.model_rows import list_key_names
-from django_durable.workflows.instances.search import find_instances
+from django_durable.workflows.instances.search import find_instances, list_loaded
 
 
 @contextmanager
 def undoing_failure(values: Sequence[Any]) -> Iterator[None]:
     """If the block fails, undo its changes to the instances in these values."""
-    instances, restorers = find_instances(values), {}
-    for each in instances:
+    found = find_instances(values)
+    for each in found:
         if type(each) is Reference and compat.get_running_loop() is None:
             each._look_up()
-        instance = get_loaded(each) if type(each) is Reference else each
-        if instance is not None and id(instance) not in restorers:
-            restorers[id(instance)] = _remember(instance)
-            instances += find_instances(instance._state.fields_cache.values())
+    restorers = [_remember(each) for each in list_loaded(found)]
     try:
         yield
     except BaseException:
-        for restore in restorers.values():
+        for restore in restorers:
             restore()
         raise
 

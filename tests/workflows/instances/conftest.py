@@ -3,13 +3,14 @@ from __future__ import annotations
 import inspect
 
 import pytest
+from django.apps import apps
 from django.db import connection
 from django.db.models import Model
 from django.test.utils import isolate_apps
 
-from django_durable import workflow
-from django_durable.testing import drain
+from django_durable import Status
 from tests.testapp.models import Account, Owner
+from tests.workflows.instances.steps import raise_refusal, start
 
 
 @pytest.fixture
@@ -17,12 +18,12 @@ def account():
     return Account.objects.create(owner=Owner.objects.create(name="ada"))
 
 
-@pytest.fixture(params=["argument", "queried"])
+@pytest.fixture(params=["strict", "lenient", "queried"])
 def execute(request, account):
-    """Return a function that executes a body with the account, as an argument or from its own query."""
+    """Return a function that executes a body with the account. A lenient run may have queried it itself."""
 
     def execute(body):
-        is_argument = request.param == "argument"
+        is_argument = request.param != "queried"
 
         async def async_body(given):
             return await body(given if is_argument else await Account.objects.aget(pk=account.pk))
@@ -31,15 +32,14 @@ def execute(request, account):
             return body(given if is_argument else Account.objects.get(pk=account.pk))
 
         function = async_body if inspect.iscoroutinefunction(body) else sync_body
-        run = workflow(name="rows.body")(function).enqueue(account if is_argument else None)
-        drain()
-        return run.result(timeout=0)
+        run = start(function, account if is_argument else None, is_lenient=request.param != "strict")
+        return raise_refusal(run) if run.status == Status.DELAYED else run.result(timeout=0)
 
     return execute
 
 
 @pytest.fixture
-def create_model(db):
+def create_model(db, monkeypatch):
     """Return a function that declares a model with these fields, and creates its table for this test."""
 
     def create_model(**fields):
@@ -47,6 +47,7 @@ def create_model(db):
             model = type("Temporary", (Model,), {"__module__": "tests.testapp.models", **fields})
         with connection.schema_editor() as editor:
             editor.create_model(model)
+        monkeypatch.setitem(apps.all_models["testapp"], "temporary", model)
         return model
 
     return create_model

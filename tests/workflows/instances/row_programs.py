@@ -41,7 +41,6 @@ ACTIONS = [
     ["{rows}.filter(pk={row}.pk).update(notes=[{n}])"],
     ["{row}.refresh_from_db(fields=['balance'])"],
 ]
-# Only "b" changes its owner, so that the workflow function can rely on the owner of "a".
 ACTIONS_OF_B = [
     ["{row}.owner = owners.get(name='{owner}')", "{row}.save()"],
     ["{row}.owner = owners.get(name='{owner}')", "{row}.save(update_fields=['owner'])"],
@@ -81,7 +80,6 @@ class Call:
     """One call of a step, and what happens before it."""
 
     change: str  # what another connection changes first, if anything
-    preparation: str  # what the workflow function does next, if anything
     expression: str
     script: Script
     variable: str  # the name that the workflow gives to the instance that the step returns
@@ -89,8 +87,6 @@ class Call:
     def describe(self) -> Iterator[str]:
         if self.change:
             yield f"# Another connection: {self.change}"
-        if self.preparation:
-            yield self.preparation
         yield f"{self.variable} = {self.expression}"
         for position, line in enumerate([*self.script.lines, f"return {self.script.returns}"]):
             for attempt, failure in enumerate(self.script.failures, 1):
@@ -135,11 +131,6 @@ def generate(seed: int, steps: Sequence[str]) -> Program:
     variables = [Instance(name, row, name) for name, row in ARGUMENTS.items()]
     calls = []
     for number in range(random.randint(2, 4)):
-        preparation = ""
-        if random.random() < 0.3:
-            owner = random.choice([each for each in variables if each.row == "a"]).owner
-            preparation = f"owner{number} = {owner.expression}"
-            variables += [owner._replace(expression=f"owner{number}")] * 2  # twice as likely to be passed
         # A step doesn't get one object twice, because a version with ids would load two.
         pairs = [(x, y) for x, y in combinations(variables, 2) if x.origin != y.origin]
         x, y = random.sample(random.choice(pairs), 2)
@@ -154,7 +145,7 @@ def generate(seed: int, steps: Sequence[str]) -> Program:
         if script.succeeds:
             variables.append(Instance(variable, returned.row, variable))
         change = _generate_change(random) if number else ""
-        calls.append(Call(change, preparation, expression, script, variable))
+        calls.append(Call(change, expression, script, variable))
     return Program(seed, is_async, calls)
 
 

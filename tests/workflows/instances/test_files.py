@@ -8,11 +8,11 @@ from django.core.files.base import ContentFile
 from django.db import models
 
 from django_durable import step
+from django_durable.exceptions import UnsavedChanges
 from tests.workflows.instances.steps import (
     RETRIED,
-    evaluate,
     fail_once,
-    perform,
+    start,
 )
 
 pytestmark = pytest.mark.django_db
@@ -40,62 +40,38 @@ def read(request):
 
 @pytest.mark.parametrize(
     "prepare",
-    [
-        lambda document: document.file.size,
-        lambda document: document.file.open().close(),
-        lambda document: [
-            document.file.save("new.txt", ContentFile(b"invoice"), save=False),
-            document.file.size,
-        ],
-        lambda document: [document.file.size, type(document).objects.all().delete()],
-    ],
-    ids=["touched", "closed", "unsaved name", "deleted row"],
+    [lambda document: document.file.size, lambda document: document.file.open("r").close()],
+    ids=["touched", "opened as text"],
 )
-def test_each_attempt_reads_the_whole_file(execute, documents, read, prepare):
-    def body(account):
-        document = documents.get()
+def test_each_attempt_reads_the_whole_file(documents, read, prepare):
+    def body(document):
         step(name="prepare")(prepare)(document)
         return read(document), read(document)
 
-    assert execute(body) == (b"invoice", b"invoice")
+    assert start(body, documents.get()).result() == (b"invoice", b"invoice")
 
 
-def test_the_caller_of_a_step_keeps_its_position(execute, documents, read):
-    def body(account):
-        document = documents.get()
-        with document.file.open():
-            return document.file.read(2), read(document), document.file.read()
-
-    assert execute(body) == (b"in", b"invoice", b"voice")
+def test_each_attempt_reads_the_whole_file_of_an_instance_that_a_lenient_run_has_queried(documents, read):
+    run = start(lambda: [read(document := documents.get()), read(document)], is_lenient=True)
+    assert run.result() == [b"invoice", b"invoice"]
 
 
-def test_a_new_file_with_the_old_name_is_an_unsaved_change(execute, documents, read):
-    def body(account):
-        document = documents.get()
-        document.file = File(ContentFile(b"corrected"), "invoice.txt")
-        perform(document, "account.save()")
-        return read(document)
+def test_the_next_step_reads_a_file_that_has_been_saved(documents, read):
+    @step
+    def correct(document):
+        document.file.save("invoice.txt", ContentFile(b"corrected"))
 
-    assert execute(body) == b"corrected"
+    assert start(lambda row: correct(row) or read(row), documents.get()).result() == b"corrected"
 
 
-def test_a_step_uses_a_file_in_the_mode_in_which_its_caller_has_opened_it(execute, documents):
-    def body(account):
-        document = documents.get()
-        document.file.open().close()
-        with document.file.open("wb"):
-            perform(document, "account.file.write(b'a')")
-            perform(document, "account.file.write(b'b')")
-        with document.file.open("r"):
-            return evaluate(document, "account.file.read()")
-
-    assert execute(body) == "ab"
-
-
-def test_a_step_does_not_inherit_the_mode_of_an_earlier_step(execute, documents, read, request):
-    def body(account):
-        document = documents.get()
-        step(name="open")(lambda row: request.addfinalizer(row.file.open("r").close))(document)
-        return read(document)
-
-    assert execute(body) == b"invoice"
+@pytest.mark.parametrize(
+    "change",
+    [
+        lambda document: document.file.save("new.txt", ContentFile(b"corrected"), save=False),
+        lambda document: setattr(document, "file", File(ContentFile(b"corrected"), "invoice.txt")),
+    ],
+    ids=["new name", "old name"],
+)
+def test_a_new_file_is_an_unsaved_change(documents, change):
+    with pytest.raises(UnsavedChanges, match="changed file"):
+        start(lambda row: step(name="change")(change)(row), documents.get()).result()

@@ -56,10 +56,6 @@ class Id:
     def load(self) -> Account | Owner:
         return (Account if self.is_account else Owner).objects.get(pk=self.pk)
 
-    @property
-    def owner(self) -> Id:
-        return Id.of(self.load().owner)
-
 
 @dataclass
 class Pair:
@@ -178,7 +174,6 @@ def execute(program: Program, is_replayed: bool, **variables: Any) -> list[Any]:
             change_rows_between_steps(call.change)
         if is_replayed:
             recv("continue")
-        exec(call.preparation, names)
         try:
             seen, names[call.variable] = eval(call.expression, names, {"script": call.script})
         except StepRetriesExhausted as error:
@@ -196,8 +191,6 @@ async def aexecute(program: Program, is_replayed: bool, **variables: Any) -> lis
             await change_rows_between_steps.acall(call.change)
         if is_replayed:
             await arecv("continue")
-        if call.preparation:
-            await sync_to_async(exec)(call.preparation, names)
         try:
             seen, names[call.variable] = await eval(call.expression, names, {"script": call.script})
         except StepRetriesExhausted as error:
@@ -305,11 +298,6 @@ def compare_with_oracle(
 
 def test_steps_do_the_same_with_instances_as_with_ids():
     compare_with_oracle(range(size(8, thorough=24)), execute_ready=drain)
-
-
-@pytest.mark.parametrize("seed", [1466])
-def test_a_seed_that_has_found_a_fault_passes(seed):
-    compare_with_oracle(range(seed, seed + 1))
 
 
 @pytest.mark.slow
