@@ -11,6 +11,7 @@ from importlib import import_module
 from django.db import OperationalError, connection
 
 from django_durable import step, workflow, workflow_id
+from django_durable.payloads.lazy_instances import unsealed
 from tests.testapp.models import Ledger, Probe
 
 GATE = "gate"
@@ -69,7 +70,8 @@ def gated(gate: str) -> list[str]:
 @workflow(name="lifecycle.killer")
 def killer() -> None:
     trace("before")
-    Probe.note(str(workflow_id()), "kill")
+    with unsealed():
+        Probe.note(str(workflow_id()), "kill")
     os.kill(os.getpid(), signal.SIGKILL)
 
 
@@ -134,6 +136,11 @@ async def async_echo(value: str) -> str:
     return value
 
 
+@step
+async def count_probes_on_a_thread() -> bool:
+    return await asyncio.to_thread(Probe.objects.count) >= 0
+
+
 @workflow(name="lifecycle.queries_on_a_thread")
 async def queries_on_a_thread() -> bool:
-    return await asyncio.to_thread(Probe.objects.count) >= 0
+    return await count_probes_on_a_thread()

@@ -30,6 +30,7 @@ from django_durable import (
     workflow_id,
     write_stream,
 )
+from django_durable.payloads.lazy_instances import unsealed
 from tests.testapp.models import Ledger, Probe
 
 NAP = 0.3  # longer than SUSPEND_AFTER where the matrix runs, so that it leaves the worker
@@ -74,6 +75,7 @@ ASYNC_MOMENTS = (
 )
 
 
+@unsealed()
 def moment(place: str, kill_at: str) -> None:
     """kill -9 to this very process, the first time that the run comes here."""
     run = str(workflow_id())

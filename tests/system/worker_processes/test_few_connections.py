@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from urllib.parse import urlsplit, urlunsplit
+from uuid import uuid4
 
 import pytest
 from django.db import OperationalError, connection
 
 from django_durable import Status, control, health, retrieve
 from django_durable.exceptions import StepTimeout
-from django_durable.models import Executor
+from django_durable.models import Executor, WorkflowStatus
 from tests.support.sizes import size
 from tests.support.waiting import until
 from tests.support.workers import LEASE, are_all, database_url
@@ -85,10 +86,11 @@ def test_a_connection_that_the_code_returns_to_the_pool_is_reset(start):
         assert cursor.fetchone() == (True,)
 
 
-def test_a_workflow_keeps_its_pooled_connection_while_it_iterates_over_a_query(start):
+def test_a_lenient_workflow_keeps_its_pooled_connection_while_it_iterates_over_a_query(start):
     for name in "abc":
         Probe.note("", name)
     run = iterates_and_awaits.enqueue()
+    WorkflowStatus.objects.update(last_executor=uuid4())  # An earlier release has begun it.
     start(DURABLE_POOL="1")
     assert run.result(timeout=MINUTE) == ["a", "b", "c"]
 

@@ -81,8 +81,8 @@ def test_an_isolated_task_has_the_same_context_and_outcomes_as_an_ordinary_task(
     assert get_errors(ended["fail"]) == ["Fail"]
     assert get_errors(ended["unstorable"]) == ["TypeError"]
     assert get_errors(ended["exit"]) == ["StepProcessDied"] * 2
-    assert get_errors(ended["sleep"]) == ["OutsideWorkflow"] * 2
-    assert "isolated=False" in ended["sleep"].errors[0].traceback
+    assert get_errors(ended["sleep"]) == ["NeedsWorkflow"]
+    assert "@workflow" in ended["sleep"].errors[0].traceback
     for found, lost in readers:
         assert (wait_for(found).return_value, get_errors(lost)) == (str(kept.pk), ["ReferenceLost"])
     until(lambda: retrieve(ended["snooze"].id).status == "DELAYED")
