@@ -41,7 +41,11 @@ CALLER_OF_BODIES = "django_durable.workflows.body"
 THREAD_POOLS = ("concurrent.futures", "multiprocessing.pool")
 # No replay depends on a log line. The other two query only while their cache is empty, which no test could be
 # relied on to meet.
-MAY_USE_DATABASE = {"logging", "django.contrib.contenttypes.models", "django.contrib.sites.models"}
+MAY_USE_DATABASE = (
+    "logging:",
+    "django.contrib.contenttypes.models:ContentTypeManager.",
+    "django.contrib.sites.models:SiteManager.",
+)
 
 NOT_IN_TASK = (
     "a task records nothing, and always starts at its first line. Declare it with @workflow instead of @task."
@@ -71,8 +75,9 @@ class DatabaseSeal:
 
     def check(self, action: str) -> None:
         """Raise NeedsStep, unless the action comes from code that may use the database anywhere."""
-        modules = map(compat.get_module_name, compat.walk_stack(inspect.currentframe()))
-        if MAY_USE_DATABASE.isdisjoint(modules):
+        frames = compat.walk_stack(inspect.currentframe())
+        callers = (f"{compat.get_module_name(each)}:{each.f_code.co_qualname}" for each in frames)
+        if not any(caller.startswith(MAY_USE_DATABASE) for caller in callers):
             raise refuse(self._context, NeedsStep(self._context.run.name, action, find_current_line()))
 
 

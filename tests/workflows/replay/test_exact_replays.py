@@ -167,6 +167,24 @@ def test_a_replay_that_returns_early_does_not_succeed(is_async):
         run.result()
 
 
+def test_a_replay_that_continues_as_new_early_does_not_skip_its_history():
+    @workflow
+    def body(is_last=False):
+        if is_last:
+            return
+        if not effects:
+            mail("published")
+            recv()
+        durable.continue_as_new(True)
+
+    run = body.enqueue()
+    drain()
+    send(run, None)
+    drain()
+    with pytest.raises(CallLeftBehind, match="mail"):
+        run.result()
+
+
 @pytest.mark.parametrize("is_added", [False, True])
 def test_a_mismatch_names_the_enqueued_workflow_and_the_line(is_added):
     enqueues = not is_added
