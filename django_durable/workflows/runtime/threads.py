@@ -81,7 +81,8 @@ async def wait_for_threads(context: WorkflowContext) -> None:
 
 async def in_thread(work: Callable[[], R]) -> R:
     """Run the package's own blocking work, such as a query, on a thread, and return its result."""
-    return await sync_to_async(work, thread_sensitive=True)()
+    with unsealed():
+        return await sync_to_async(work, thread_sensitive=True)()
 
 
 async def in_thread_to_completion(
