@@ -17,6 +17,7 @@ from django_durable.database.shortages import WaitGuard, is_connection_wanted
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow
 from django_durable.workflows.runtime.hosting import ClosingThreads
+from django_durable.workflows.runtime.lines import main_task
 from django_durable.workflows.runtime.threads import wait_for_threads
 
 _get_threads = cache(ClosingThreads)
@@ -32,6 +33,7 @@ def call_async(
 
     async def call() -> Any:
         asyncio.get_running_loop().set_default_executor(_get_threads(using, guard))
+        main_task.set(asyncio.current_task())
         ended = asyncio.Event()
         _release_main_thread_connections_until(ended)
         try:

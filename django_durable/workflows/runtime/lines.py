@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import asyncio
 import inspect
 from collections.abc import Iterable
+from contextvars import ContextVar
 from types import FrameType
+from typing import Any
 
 from django_durable import compat
 from django_durable.workflows.replay.branches import list_awaits
@@ -12,6 +15,9 @@ from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.runtime.own_code import is_own_code
 
 UNKNOWN_LINE = "by an async call"
+
+# The asyncio task of isolated code, whose process doesn't track the others.
+main_task: ContextVar[asyncio.Task[Any] | None] = ContextVar("durable_main_task", default=None)
 
 
 def find_project_line(frames: Iterable[FrameType]) -> str:
@@ -26,12 +32,15 @@ def find_current_line() -> str:
     """Return the project's line that has made the current call, or that awaits it from an event loop."""
     frames = list(compat.walk_stack(inspect.currentframe()))
     scope = scope_here.get()
-    if scope is None or scope.runs_in is None:
+    task = main_task.get() if scope is None else scope.runs_in
+    if task is None:
         return find_project_line(frames) or UNKNOWN_LINE
     # Under drain(), the thread that works for the event loop has the test's own frames further up.
     on_thread = _stop_at_thread_entry(frames)
-    awaiting = (frame for _, frame in reversed(list_awaits(scope.runs_in)))
-    return find_project_line(on_thread) or find_project_line(awaiting) or scope.line or UNKNOWN_LINE
+    awaiting = (frame for _, frame in reversed(list_awaits(task)))
+    return (
+        find_project_line(on_thread) or find_project_line(awaiting) or (scope and scope.line) or UNKNOWN_LINE
+    )
 
 
 def _stop_at_thread_entry(frames: Iterable[FrameType]) -> Iterable[FrameType]:

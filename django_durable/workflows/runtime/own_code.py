@@ -28,7 +28,9 @@ def is_own_code(frame: FrameType) -> bool:
     if not _is_installed(frame.f_code.co_filename):
         return True
     context = run_here.get()  # The project may have been installed too.
-    return context is not None and package == workflows.get(context.run.name).origin.partition(".")[0]
+    if context is None or not workflows.knows(context.run.name):  # A task process may not have declared it.
+        return False
+    return package == workflows.get(context.run.name).origin.partition(".")[0]
 
 
 @lru_cache(maxsize=1024)
