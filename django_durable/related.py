@@ -42,8 +42,9 @@ class Runs:
     Declare it as `runs = Runs()`. It needs no column and no migration. On an instance, it is a queryset of
     `WorkflowStatus` rows, newest first, whose `active()` method selects the unfinished runs.
 
-    A run's children, undos and failure handlers inherit its links, but a run that a step or a task enqueues
-    doesn't. A model shares its runs with its parent model. `exists()` needs rows and runs in one database.
+    A run's children, undos and failure handlers inherit its links. So does a workflow that a task enqueues,
+    but not a task that it enqueues, nor a run that a step enqueues. A model shares its runs with its parent
+    model. `exists()` needs rows and runs in one database.
 
     Args:
         on_delete: With `"cancel"`, deleting a row cancels its unfinished runs in the same transaction. By

@@ -16,20 +16,18 @@ from django_durable.workflows.steps.at_most_once import refuse_repeat
 from django_durable.workflows.steps.limits import check_run
 
 
-def wait_to_repeat(
-    context: WorkflowContext, verdict: Verdict, retries: UserCodeRetryState, *, is_atomic: bool = False
-) -> Operation:
+def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCodeRetryState) -> Operation:
     """Wait out an outage or a transaction conflict. Return whether to retry without using an attempt.
 
     Raise if the run has been cancelled, has passed its deadline, or must be left to another worker. Also
-    raise if it is a task with `at_most_once=True`, unless `is_atomic` says that the work has left no effect.
+    raise if it is a task with `at_most_once=True`.
     """
     if verdict.fault is Fault.INFRASTRUCTURE:
         if context.host.stopping.is_set():
             stopping = WorkerStopping()
             context.stop.set(stopping)
             raise stopping
-        if context.is_at_most_once and not is_atomic:
+        if context.is_at_most_once:
             refuse_repeat(verdict.cause)
         return (yield from _wait_out_outage(context, verdict.cause, retries))
     delay = retries.after_conflict(verdict.cause) if verdict.fault is Fault.CONFLICT else None
