@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from django.utils.html import strip_tags
 
-from django_durable import control, recv, send, step
+from django_durable import control, send, step
 from django_durable.exceptions import Fail
 from django_durable.testing import drain
 
@@ -37,19 +37,6 @@ def test_a_plain_tasks_pages_mention_no_workflow_step_or_message(enqueue_task, r
     assert [word for word in ("workflow", "step", "message", "does not have") if word in text] == []
 
 
-def test_a_task_shows_its_steps(enqueue_task, read):
-    run = enqueue_task(lambda attempt: step(name="reserve")(lambda: 7)())
-    drain()
-    assert "reserve" in read(run)
-    assert "every step" in read(run, "again")
-
-
-def test_a_task_that_waits_for_a_message_can_be_sent_one(enqueue_task, read):
-    run = enqueue_task(lambda attempt: recv("approval", timeout=3600))
-    drain()
-    assert "send a message" in read(run)
-
-
 def test_a_task_shows_its_pending_messages(enqueue_task, read):
     run = enqueue_task(fail)
     send(run.id, "teapot")
@@ -57,7 +44,7 @@ def test_a_task_shows_its_pending_messages(enqueue_task, read):
 
 
 def test_the_traceback_of_a_failed_step_does_not_speak_of_a_replay(enqueue_task, read):
-    run = enqueue_task(step(fail))
+    run = enqueue_task(step(fail).call)
     drain()
     text = read(run)
     assert "most recent call last" in text

@@ -1,4 +1,4 @@
-"""A task accepts a QueryDict, and warns if that loses values."""
+"""A task accepts a QueryDict, unless that would lose values."""
 
 from __future__ import annotations
 
@@ -8,6 +8,8 @@ from importlib import import_module
 import pytest
 from django.http import QueryDict
 from django.utils.datastructures import MultiValueDict
+
+from django_durable.exceptions import NotSerializable
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
@@ -22,20 +24,25 @@ def echo(request, settings):
 
 
 @pytest.mark.parametrize(
-    ("value", "stored", "warnings"),
+    ("value", "stored"),
     [
-        (QueryDict("tag=a&tag=b&size=1&size=2"), {"tag": "b", "size": "2"}, 1),
-        (MultiValueDict({"tag": [1, 2]}), {"tag": 2}, 1),
-        ({"forms": (QueryDict("tag=a&tag=b"),)}, {"forms": [{"tag": "b"}]}, 1),
-        (QueryDict("tag=a&size=1"), {"tag": "a", "size": "1"}, 0),
-        (MultiValueDict({"tag": []}), {"tag": []}, 0),
-        (dict(QueryDict("tag=a&tag=b").lists()), {"tag": ["a", "b"]}, 0),
+        (QueryDict("tag=a&size=1"), {"tag": "a", "size": "1"}),
+        (MultiValueDict({"tag": []}), {"tag": []}),
+        (dict(QueryDict("tag=a&tag=b").lists()), {"tag": ["a", "b"]}),
     ],
 )
-def test_only_dropped_values_cause_a_warning(echo, caplog, value, stored, warnings):
+def test_a_query_dict_with_single_values_becomes_a_dictionary(echo, value, stored):
     assert echo.enqueue(value).args == [stored]
     assert echo.enqueue(value=value).kwargs == {"value": stored}
-    assert caplog.text.count("dict(data.lists())") == 2 * warnings
+
+
+@pytest.mark.parametrize(
+    "value",
+    [QueryDict("tag=a&tag=b"), MultiValueDict({"tag": [1, 2]}), {"forms": (QueryDict("tag=a&tag=b"),)}],
+)
+def test_a_query_dict_with_several_values_for_a_key_is_refused(echo, value):
+    with pytest.raises(NotSerializable, match=r"\.lists\(\)"):
+        echo.enqueue(value)
 
 
 class Label(str):

@@ -15,27 +15,21 @@ from django_durable import (
     aretrieve,
     control,
     gather,
-    in_batches,
-    recv,
-    sleep,
     step,
     workflow,
 )
-from django_durable.exceptions import InvalidOption, Snooze, TaskInterrupted
+from django_durable.exceptions import Snooze, TaskInterrupted
 from django_durable.management.base import DurableCommand
 from django_durable.models import Queue
 from django_durable.runs.ownership import Witnesses
-from django_durable.testing import advance, crash_at, drain
+from django_durable.testing import advance, drain
 from django_durable.testing.draining import EndlessDrain
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.maintenance.timers import enqueue_delayed
 from django_durable.workflows.runtime.context import enclosing_workflow
-from django_durable.workflows.steps import batches
 from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
 from tests.support.waiting import until
-from tests.tasks.pauses import pause_own_task
-from tests.testapp.models import Ledger
 
 contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
@@ -215,14 +209,6 @@ def test_moving_a_retried_task_to_another_queue_neither_fails_nor_repeats_it(
     assert (run.status, work.starts) == (status, 2)
 
 
-def test_short_waits_work_even_while_a_test_skips_time(enqueue_as):
-    work = Work(raises(ValueError()))
-    pay = step(name="pay", max_attempts=2, interval=0.01)(lambda: work())
-    run = enqueue_as("once", lambda context: [sleep(0.01), recv("reply", timeout=0.01), pay()])
-    advance(DAY, raise_errors=True)
-    assert run.result_now == [None, None, "done"]
-
-
 def test_the_option_is_checked_and_cannot_be_changed_for_one_call(interrupted, settings):
     with pytest.raises(TypeError, match="@task"):
         interrupted.ordinary.using(at_most_once=True)
@@ -238,65 +224,12 @@ def test_a_failure_frees_the_key_of_a_unique_task(interrupted):
     assert unique.enqueue("pay").id != first.id
 
 
-def test_a_retry_keeps_the_steps_from_before_the_crash(enqueue_as):
-    pay, ship = Work(), Work()
-    steps = [step(name=name)(lambda work=work: work()) for name, work in (("pay", pay), ("ship", ship))]
-    run = enqueue_as("once", lambda context: [each() for each in steps])
-    with crash_at("ship"):
-        drain()
-    assert (run.status, pay.starts, ship.starts) == (Status.FAILED, 1, 0)
-    run.retry()
-    drain()
-    assert (run.status, pay.starts, ship.starts) == (Status.SUCCEEDED, 1, 1)
-
-
 @commits
-@pytest.mark.parametrize(
-    ("atomic", "status", "starts"), [(False, Status.FAILED, 1), (True, Status.SUCCEEDED, 2)]
-)
-def test_only_an_atomic_step_is_repeated_after_an_outage(enqueue_as, atomic, status, starts):
+def test_an_outage_does_not_repeat_a_step_that_the_task_calls(enqueue_as):
     work = Work(lose_connection)
-    pay = step(name="pay", atomic=atomic, max_attempts=3)(lambda: work())
-
-    def ignore_errors(context):
-        try:
-            pay()
-        except Exception:
-            return "ignored"
-
-    run = enqueue_as("once", ignore_errors)
+    run = enqueue_as("once", step(name="pay")(lambda context: work()).call)
     advance(DAY)
-    assert (run.status, work.starts) == (status, starts)
-
-
-@pytest.mark.parametrize("wait", [partial(sleep, 3600), partial(recv, "approval")])
-def test_a_wait_fails_the_task_at_once(enqueue_as, wait):
-    run = enqueue_as("once", Work(wait))
-    drain()
-    with pytest.raises(InvalidOption, match="at_most_once=False"):
-        run.result(timeout=0)
-
-
-@pytest.mark.slow
-def test_a_pause_does_not_stop_the_task_between_its_steps(enqueue_as, worker):
-    ship = step(name="ship")(lambda: "shipped")
-
-    def pause_and_ship(context):
-        pause_own_task()
-        return ship()
-
-    run = enqueue_as("once", pause_and_ship)
-    worker.start()
-    assert run.result(timeout=30) == "shipped"
-
-
-def test_in_batches_keeps_its_slot_through_a_pause_of_the_queue(enqueue_as, monkeypatch):
-    monkeypatch.setattr(batches, "MAX_TIME_IN_SLOT", 0)
-    Ledger.objects.bulk_create(Ledger() for _ in range(3))
-    pause = step(name="pause")(lambda rows: control.pause("default"))
-    run = enqueue_as("once", lambda context: in_batches(Ledger.objects.all(), pause, size=1))
-    drain()
-    assert run.result_now == 3
+    assert (run.status, work.starts) == (Status.FAILED, 1)
 
 
 def test_a_restart_of_the_database_does_not_fail_a_task_that_has_not_noticed_it(

@@ -13,7 +13,12 @@ from asgiref.sync import async_to_sync
 from django.utils import timezone
 
 from django_durable import agather, arecv, control, enqueue_by_name, gather, recv, send, workflow
-from django_durable.exceptions import DuplicateDeclaration, InvalidOption, NotSerializable, PayloadTooLarge
+from django_durable.exceptions import (
+    DuplicateDeclaration,
+    NeedsWorkflow,
+    NotSerializable,
+    PayloadTooLarge,
+)
 from django_durable.models import WorkflowStatus
 from django_durable.testing import assert_enqueued, drain, shift
 
@@ -169,7 +174,7 @@ def test_a_workflow_still_replays_after_a_finished_task_that_it_enqueued_is_dele
 
 
 def test_a_task_cannot_gather_other_tasks(jobs):
-    assert finish(jobs.wait_for_another_task.enqueue()).errors[0].exception_class is InvalidOption
+    assert finish(jobs.wait_for_another_task.enqueue()).errors[0].exception_class is NeedsWorkflow
 
 
 def test_retry_delays_of_a_task_grow_from_interval_to_max_interval(jobs):

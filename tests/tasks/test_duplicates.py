@@ -62,7 +62,7 @@ def test_a_unique_task_is_deduplicated_against_one_enqueued_with_another_on_dupl
 
 
 @pytest.mark.parametrize("policy", ["follow", "replace"])
-def test_an_enqueue_with_on_duplicate_is_repeated_on_a_task_retry_but_not_on_a_replay(jobs, policy):
+def test_an_enqueue_with_on_duplicate_is_repeated_on_a_task_retry(jobs, policy):
     jobs.edit_and_reindex.enqueue(policy)
     for _ in range(3):
         drain()

@@ -218,7 +218,7 @@ def test_a_task_or_a_step_enqueues_independent_runs(jobs, enqueue_task, place, u
     wrap = {
         "task": lambda function: function,
         "transaction": transaction.atomic,
-        "step": step(name="hand_out"),
+        "step": lambda function: step(name="hand_out")(function).call,
     }
     run = enqueue_task(wrap[place](enqueue))
     drain(raise_errors=True)

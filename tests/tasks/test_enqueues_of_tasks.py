@@ -1,19 +1,37 @@
-"""What happens to the jobs that a task has enqueued when that task is retried."""
+"""What happens to the workflows that a task has enqueued when that task is retried."""
 
 from __future__ import annotations
 
-from itertools import count
+import asyncio
 
 import pytest
+from django.db import connection, transaction
+from django.test.utils import CaptureQueriesContext
 
-from django_durable import control, send
-from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.testing import drain, shift
-from django_durable.testing.draining import EndlessDrain
+from django_durable import Status, control, now
+from django_durable.exceptions import Fail, Snooze
+from django_durable.health.invariants import violations
+from django_durable.models import StreamEntry, WorkflowStatus
+from django_durable.testing import advance, drain
+from tests.support.commands import command
+from tests.support.crashes import die, lose_connection
 from tests.tasks.delivery import deliver, done
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
+commits = pytest.mark.django_db(transaction=True)
+
+ENQUEUES = {
+    "enqueue": lambda items: [deliver.enqueue(item).id for item in items],
+    "enqueue_many": lambda items: [run.id for run in deliver.enqueue_many(((item,), {}) for item in items)],
+    "start": lambda items: [deliver.start(item).id for item in items],
+    "atomic": transaction.atomic(lambda items: [deliver.enqueue(item).id for item in items]),
+}
+
+
+@pytest.fixture(autouse=True)
+def _clear():
+    done.clear()
 
 
 @pytest.fixture
@@ -21,111 +39,153 @@ def jobs(settings):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from tests.tasks import jobs
 
-    done.clear()
-    jobs.clock = count()
     return jobs
 
 
-@pytest.mark.parametrize("how", ["enqueue", "enqueue_many", "aenqueue", "by_id"])
+def fail_before(last, attempt):
+    if attempt < last:
+        raise ConnectionError
+
+
+def finish(run):
+    advance(3600)
+    assert violations("default") == []
+    return run.result(timeout=0)
+
+
+@pytest.mark.parametrize("how", [*ENQUEUES, "aenqueue"])
 @pytest.mark.parametrize(
     ("attempts", "expected"),
-    [
-        (["abc", "abcd"], "abcd"),
-        (["abc", "de"], "abcde"),
-        (["abc", "cdb", "edcba"], "abcde"),
-        (["aab", "baaa"], "aaab"),
-    ],
+    [(["abc", "de"], "abcde"), (["abc", "", "edcba"], "abcde"), (["aab", "baaa"], "aaab")],
 )
-def test_jobs_enqueued_across_the_attempts_of_a_task_each_run_once(jobs, caplog, how, attempts, expected):
-    task = jobs.hand_out_async if how == "aenqueue" else jobs.hand_out
-    result = task.enqueue(attempts, how)
+def test_workflows_enqueued_across_the_attempts_of_a_task_each_run_once(
+    enqueue_task, how, attempts, expected
+):
+    def body(attempt):
+        ids = ENQUEUES[how](attempts[attempt - 1])
+        fail_before(len(attempts), attempt)
+        return ids
+
+    async def async_body(attempt):
+        runs = await asyncio.gather(*map(deliver.aenqueue, attempts[attempt - 1]))
+        fail_before(len(attempts), attempt)
+        return [run.id for run in runs]
+
+    ids = finish(enqueue_task(async_body if how == "aenqueue" else body))
+    assert sorted(done) == list(expected)
+    assert "".join(control.handle(each).result() for each in ids) == attempts[-1]
+
+
+def raises(error):
+    def disturb():
+        raise error
+
+    return disturb
+
+
+@commits
+@pytest.mark.parametrize(
+    "disturb",
+    [die, lose_connection, raises(Snooze(60)), raises(Fail())],
+    ids=["crash", "outage", "snooze", "manual retry"],
+)
+def test_a_task_that_starts_again_without_using_an_attempt_repeats_no_workflow(enqueue_task, disturb):
+    disturbances = [disturb]
+
+    def body(attempt):
+        deliver.enqueue("a")
+        if disturbances:
+            disturbances.pop()()
+
+    run = enqueue_task(body)
     drain()
-    result.refresh()
-    assert result.status == "SUCCESSFUL"
-    assert sorted(done) == sorted(set(expected) if how == "by_id" else expected)
-    assert not [record for record in caplog.records if record.name == "django_durable.bodies"]
+    if run.status == Status.FAILED:
+        run.retry()
+    finish(run)
+    assert done == ["a"]
 
 
-@pytest.mark.parametrize("how", ["enqueue", "enqueue_many", "by_id"])
-def test_a_retried_task_does_not_repeat_enqueues_that_were_recorded_without_argument_hashes(jobs, how):
-    jobs.hand_out.enqueue(["abc", "cde"], how)
-    with pytest.raises(EndlessDrain):
-        drain(most=0)  # stops after the first attempt
-    assert StepOutput.objects.update(fingerprints=None)
+def test_enqueue_many_inserts_its_runs_in_one_statement(enqueue_task):
+    enqueue_task(lambda attempt: ENQUEUES["enqueue_many"](range(50)))
+    with CaptureQueriesContext(connection) as queries:
+        drain(most=100)
+    inserts = [each for each in queries if "INSERT INTO durable_workflow_status" in each["sql"]]
+    assert (len(done), len(inserts)) == (50, 1)
+
+
+def test_the_ids_outlast_a_new_secret_key_and_their_salt_is_encrypted_and_not_shown(
+    enqueue_task, settings, admin_client
+):
+    settings.DURABLE = {"SERIALIZER": "tests.releases.stored_encrypted.encrypted"}
+    run = enqueue_task(lambda attempt: [deliver.enqueue("a").id, fail_before(2, attempt)])
     drain()
-    assert sorted(done) == list("abcde")
+    salt = StreamEntry.objects.get()
+    assert salt.serialization == "stored"
+    page = admin_client.get(f"/admin/durable/workflowstatus/{run.id}/change/").text
+    assert salt.key.strip() not in page + command("show", run.id)
+    settings.SECRET_KEY = "another key"
+    finish(run)
+    assert done == ["a"]
 
 
-def test_a_retried_task_can_enqueue_a_new_job_at_the_step_where_its_enqueue_was_rejected(jobs):
-    deliver.using(id="taken").enqueue("first")
-    jobs.hand_out.enqueue([["taken"], ["free"]], "unless_taken")
+@pytest.mark.parametrize("how", ["enqueue", "enqueue_many"])
+@pytest.mark.parametrize("again", [lambda run: run.rewind(1), lambda run: run.fork()], ids=["rewind", "fork"])
+def test_a_rewind_and_a_fork_repeat_the_workflows(enqueue_task, how, again):
+    run = enqueue_task(lambda attempt: ENQUEUES[how]("a"))
     drain()
-    assert sorted(done) == ["first", "free"]
-
-
-def test_a_woken_task_does_not_repeat_an_earlier_enqueue_and_warns_if_its_arguments_changed(jobs, caplog):
-    result = jobs.ask.enqueue()
+    again(run)
     drain()
-    send(result.id, "yes")
+    assert done == ["a", "a"]
+
+
+@pytest.mark.parametrize("how", ENQUEUES)
+def test_a_cancel_with_cascade_reaches_the_workflows(enqueue_task, how):
+    def body(attempt):
+        ENQUEUES[how]("a")
+        control.pause_workflows(deliver.name)
+        raise ConnectionError
+
+    run = enqueue_task(body)
     drain()
-    result.refresh()
-    assert (result.return_value, done) == (["yes", 0], [0])
-    assert "other arguments" in caplog.text
+    run.cancel(cascade=True)
+    assert [each.status for each in WorkflowStatus.objects.all()] == [Status.CANCELLED] * 2
 
 
-def test_a_task_that_waited_and_then_failed_can_enqueue_a_new_job_when_retried_manually(jobs):
-    result = jobs.hand_out_once.enqueue(waits=True)
-    drain()
-    shift(61)
-    drain()
-    control.retry(result.id)
-    drain()
-    assert done == [0, 2]  # the execution that woke returned the recorded job
+@pytest.mark.parametrize(
+    ("options", "times"),
+    [
+        ({"id": "chosen"}, 1),
+        ({"on_conflict": "reject"}, 1),
+        ({"deduplication_id": "d"}, 1),
+        ({"deduplication_id": "d", "on_duplicate": "follow"}, 2),
+        ({"deduplication_id": "d", "on_duplicate": "replace"}, 2),
+    ],
+    ids=str,
+)
+def test_a_retry_repeats_only_the_enqueues_that_follow_or_replace(enqueue_task, options, times):
+    finish(enqueue_task(lambda attempt: [deliver.using(**options).enqueue("a").id, fail_before(2, attempt)]))
+    assert done == ["a"] * times
 
 
-def test_a_task_started_before_an_upgrade_can_enqueue_a_different_job_when_retried(jobs):
-    result = jobs.hand_out_once.enqueue(waits=False)
-    drain()
-    assert StepOutput.objects.update(fingerprints=None)
-    control.retry(result.id)  # like a deploy, it leaves no trace in the run's counters
-    drain()
-    assert done == [0, 1]
+def test_a_retry_repeats_tasks_and_calls_with_other_arguments(enqueue_task):
+    from tests.tasks.scripts import echo
+
+    finish(
+        enqueue_task(lambda attempt: [echo.enqueue(1).id, deliver.enqueue(now()).id, fail_before(2, attempt)])
+    )
+    assert (control.counts(name=echo.module_path), len(done)) == ({Status.SUCCEEDED: 2}, 2)
 
 
-@pytest.mark.parametrize("what", ["message", "time", "child"])
-def test_a_task_suspended_before_an_upgrade_does_not_repeat_its_enqueue_when_it_wakes(jobs, what):
-    result = jobs.wait_for.enqueue(what)
-    drain()
-    assert StepOutput.objects.update(fingerprints=None)
-    if what == "message":
-        send(result.id, "yes")
-    shift(61)
-    drain()
-    result.refresh()
-    assert (result.status, done) == ("SUCCESSFUL", [0])
+def test_an_enqueue_after_one_that_was_rolled_back_is_not_repeated(enqueue_task):
+    def body(attempt):
+        with transaction.atomic():
+            deliver.enqueue("rolled back")
+            transaction.set_rollback(True)
+        deliver.enqueue("a")
+        fail_before(2, attempt)
 
-
-def test_a_retried_task_reuses_the_recorded_result_of_a_job_instead_of_enqueueing_it_again(jobs):
-    result = jobs.wait_then_fail.enqueue()
-    drain()
-    result.refresh()
-    assert (result.return_value, done) == (0, [0])
-
-
-def test_enqueueing_a_new_job_in_a_retry_does_not_change_the_idempotency_key_of_a_later_step(jobs):
-    jobs.enqueue_then_charge.enqueue()
-    drain()
-    keys = [each for each in done if isinstance(each, str)]
-    assert len(keys) == 2
-    assert keys[0] == keys[1]
-
-
-def test_a_replay_of_a_task_enqueues_nothing(jobs):
-    result = jobs.enqueue_then_charge.enqueue()
-    drain()
-    before = WorkflowStatus.objects.count()
-    assert control.replay(result.id).fits
-    assert WorkflowStatus.objects.count() == before
+    finish(enqueue_task(body))
+    assert done == ["a"]
 
 
 @pytest.mark.parametrize("how", ["enqueue", "enqueue_many", "debounce"])

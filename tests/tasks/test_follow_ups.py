@@ -1,4 +1,4 @@
-"""Tasks have failure handlers, and their steps can be undone."""
+"""Tasks have failure handlers."""
 
 from __future__ import annotations
 
@@ -22,11 +22,10 @@ def overbook(settings):
     return undone.overbook
 
 
-def test_a_worker_runs_the_undo_and_failure_handler_of_a_failed_task(overbook, transactional_db):
+def test_a_worker_runs_the_failure_handler_of_a_failed_task(overbook, transactional_db):
     run = Handle(overbook.enqueue("3A").id)
     call_command("run_queues", "--burst", verbosity=0)
-    undo, handler = run.follow_ups()
-    assert undo.steps()[0].value() == "3A is free"
+    (handler,) = run.follow_ups()
     assert handler.result_now == {"seat": "3A", "row": 1}
 
 

@@ -15,7 +15,7 @@ from asgiref.sync import sync_to_async
 from django.db import connection
 from django.db.models.functions import Now
 
-from django_durable import control, set_event, sleep, step, workflow
+from django_durable import control, set_event, step, workflow
 from django_durable.exceptions import InvalidOption, Snooze
 from django_durable.models import WorkflowStatus
 from django_durable.runs.ownership import Witnesses
@@ -25,8 +25,7 @@ from django_durable.worker.services import strays
 from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
 from tests.support.run_page import page
-from tests.support.waiting import LONGEST, until
-from tests.tasks.pauses import pause_own_task
+from tests.support.waiting import LONGEST
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -85,11 +84,11 @@ def test_a_restart_is_visible_to_the_task_and_in_the_log(enqueue_as, caplog, eve
     assert [(each.levelno, each.workflow_id) for each in list_warnings(caplog)] == [(logging.WARNING, run.id)]
 
 
-def test_retries_snoozes_and_waits_are_not_interruptions(enqueue_as, caplog):
-    observer = Observer(fail, snooze, lambda: sleep(3600), lambda: sleep(3600))
+def test_retries_and_snoozes_are_not_interruptions(enqueue_as, caplog):
+    observer = Observer(fail, snooze)
     run = enqueue_as("ordinary", observer)
     advance(DAY)
-    assert (run.status, observer.seen) == ("SUCCESS", [False] * 4)
+    assert (run.status, observer.seen) == ("SUCCESS", [False] * 3)
     assert list_interrupted() == list_warnings(caplog) == []
     assert [each.id for each in control.list_workflows(was_interrupted=False)] == [run.id]
 
@@ -104,21 +103,6 @@ def test_an_interruption_outlasts_attempts_and_retries_but_is_not_forked(enqueue
     run.fork()
     drain()
     assert (observer.seen, list_interrupted()) == ([False, True, True, True, True, False], [run.id])
-
-
-@pytest.mark.slow
-def test_a_task_that_a_pause_stops_before_its_step_is_interrupted(enqueue_as, worker):
-    def pause_and_ship():
-        pause_own_task()
-        step(name="ship")(lambda: None)()
-
-    observer = Observer(pause_and_ship)
-    run = enqueue_as("ordinary", observer)
-    worker.start()
-    until(lambda: run.status == "WAITING")
-    control.unpause_workflows(run.record.name)
-    run.result(timeout=30)
-    assert observer.seen == [False, True]
 
 
 def test_a_task_whose_claim_is_revoked_after_a_failover_is_interrupted(enqueue_as, worker):

@@ -80,7 +80,7 @@ def test_a_task_that_opts_out_of_isolation_does_not_inherit_the_isolation_timeou
     jobs, configure, defaults, status
 ):
     configure(timeout=300, **defaults)
-    result = jobs.call_steps.using(isolated=False).enqueue()
+    result = jobs.fail_once.using(isolated=False).enqueue()
     drain()
     shift(timedelta(hours=2))
     drain()
@@ -150,12 +150,3 @@ def test_an_isolated_task_reports_progress(jobs):
     results = jobs.report.enqueue(), jobs.report_async.enqueue()
     drain(raise_errors=True)
     assert [get_event(result.id, "progress") for result in results] == ["half", "half"]
-
-
-def test_a_task_that_has_recorded_steps_continues_after_the_project_turns_on_isolation(jobs, configure):
-    jobs.call_steps.enqueue()
-    drain()
-    configure(isolated=True)
-    shift(timedelta(hours=2))
-    drain()
-    assert jobs.calls == ["before", "after"]

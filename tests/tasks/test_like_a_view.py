@@ -1,4 +1,4 @@
-"""Each call that reads, messages or controls other runs has the same effect in a plain task as in a view."""
+"""Each call that reads, messages or controls other runs has the same effect in a task as in a view."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from django.db import connection, transaction
 from django.utils import timezone
 
 from django_durable import control, recv, retrieve, send, send_many, workflow
+from django_durable.exceptions import DurableError
 from django_durable.models import AppVersion, Message, Queue, WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.stages import thorough_cases
@@ -124,8 +125,11 @@ def test_a_call_has_the_same_effects_in_a_retried_task_as_in_a_view(enqueue_task
 
     def make_calls(subjects):
         for x in subjects:
-            with block():
-                values[x] = CALLS[name](x)
+            try:
+                with block():
+                    values[x] = CALLS[name](x)
+            except DurableError as error:  # A repeated command may be refused.
+                values[x] = type(error)
 
     def body(attempt):
         make_calls(attempts[attempt - 1])
@@ -133,10 +137,9 @@ def test_a_call_has_the_same_effects_in_a_retried_task_as_in_a_view(enqueue_task
             raise ConnectionError
 
     savepoint = connection.savepoint()
-    # From its first difference on, a retry repeats the commands that only set a value.
-    is_repeated = name.startswith(("set_", "pause", "unpause")) and attempts[0][0] != attempts[1][0]
     subjects = "".join(attempts)
-    make_calls(subjects if is_repeated else dict.fromkeys(subjects))
+    # A retry repeats everything but messages.
+    make_calls(dict.fromkeys(subjects) if name.startswith("send") else subjects)
     let_an_hour_pass()
     in_view = values.copy(), read_effects()
     connection.savepoint_rollback(savepoint)

@@ -238,13 +238,12 @@ def test_the_system_check_warns_that_some_calls_skip_an_overridden_enqueue(backe
     assert [problem.id for problem in backend("default", {}).check()] == warnings
 
 
-def test_a_task_that_is_declared_with_an_id_warns_at_each_enqueue(jobs, monkeypatch, caplog):
+def test_a_task_that_is_declared_with_an_id_is_refused(jobs, monkeypatch):
     jobs.add.using(id="one-call").enqueue(1)
-    assert "using(id" not in caplog.text
     # Django's own decorator passes any option to the task's class.
     monkeypatch.setattr(jobs, "add", replace(jobs.add, id="report"))
-    assert [jobs.add.enqueue(1).id for _ in range(2)] == ["report", "report"]
-    assert caplog.text.count("using(id") == 2
+    with pytest.raises(contract.InvalidTask, match=r"using\(id"):
+        jobs.add.enqueue(1)
 
 
 @pytest.mark.parametrize(("name", "status"), [("ImmediateBackend", "FAILED"), ("DummyBackend", "READY")])

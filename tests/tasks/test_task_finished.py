@@ -85,8 +85,8 @@ def test_a_task_that_raises_cancelled_error_sends_task_finished_with_a_failed_re
     assert [signal[:2] for signal in heard] == [("FAILED", "FAILED")]
 
 
-def test_a_task_that_times_out_during_a_durable_sleep_sends_task_finished(jobs, heard):
-    jobs.end.using(timeout=60).enqueue("sleep")
+def test_a_task_that_times_out_while_it_is_snoozed_sends_task_finished(jobs, heard):
+    jobs.end.using(timeout=60).enqueue("snooze")
     drain()
     shift(61)
     drain()

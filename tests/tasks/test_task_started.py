@@ -27,7 +27,7 @@ def test_the_task_started_signal_is_sent_even_if_the_log_level_is_error(jobs, ca
         received.append((task_result.id, task_result.status, task_result.args))
 
     caplog.set_level(logging.ERROR, contract.task_logger.name)
-    result = jobs.wait_for.enqueue("message")
+    result = jobs.end.enqueue("message")
     contract.task_started.connect(receive)
     drain()
     contract.task_started.disconnect(receive)
@@ -36,14 +36,14 @@ def test_the_task_started_signal_is_sent_even_if_the_log_level_is_error(jobs, ca
 
 def test_django_logs_the_start_of_a_task_even_if_the_project_has_no_receiver(jobs, caplog):
     caplog.set_level(logging.INFO, contract.task_logger.name)
-    result = jobs.wait_for.enqueue("message")
+    result = jobs.end.enqueue("message")
     drain()
     assert any(result.id in line and "RUNNING" in line for line in caplog.messages)
 
 
 def test_a_task_receives_its_task_context_even_if_the_log_level_is_error(jobs, caplog):
     caplog.set_level(logging.ERROR, contract.task_logger.name)
-    result = jobs.hand_out.enqueue([[], []], "enqueue")
+    result = jobs.fail_once.enqueue()
     drain()
     result.refresh()
     assert (result.status, result.attempts) == ("SUCCESSFUL", 2)

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from django_durable import Status, control
+from django_durable import control
 from django_durable.testing import drain, shift
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
@@ -59,23 +59,3 @@ def test_the_result_of_a_retried_task_lists_its_attempts_errors_and_workers(jobs
     assert result.return_value == result.worker_ids[2]
     assert result.errors[0].exception_class is LookupError
     assert result.started_at < result.last_attempted_at
-
-
-def test_a_write_outside_a_step_logs_a_warning_only_if_the_task_has_steps(jobs, caplog):
-    jobs.write.enqueue(with_step=False)
-    drain()
-    assert "outside of a step" not in caplog.text
-    jobs.write.enqueue(with_step=True)
-    drain()
-    assert "outside of a step" in caplog.text
-
-
-def test_a_task_that_waits_continues_without_repeating_its_steps(jobs):
-    result = jobs.draw_and_wait.enqueue()
-    drain()
-    assert control.handle(result.id).status == Status.WAITING
-    shift(timedelta(hours=2))
-    drain()
-    result.refresh()
-    assert result.return_value == 1
-    assert jobs.calls == ["draw"]

@@ -79,7 +79,7 @@ def ask_from_a_step(after):
 @task(max_attempts=2, interval=100, retry_on=ConnectionError)
 def ask_for_a_retry(after, in_step):
     if in_step:
-        ask_from_a_step(after)
+        ask_from_a_step.call(after)
     raise Retry(after=after)
 
 

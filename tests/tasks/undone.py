@@ -1,8 +1,8 @@
-"""A task with an undo and a failure handler. Import this only once TASKS is set."""
+"""A task with a failure handler. Import this only once TASKS is set."""
 
 from __future__ import annotations
 
-from django_durable import step, workflow
+from django_durable import workflow
 from django_durable.tasks import task
 
 
@@ -11,17 +11,6 @@ def report(run):
     return run.arguments()
 
 
-@step
-def unbook(seat):
-    return f"{seat} is free"
-
-
-@step(undo=unbook)
-def book(seat):
-    pass
-
-
 @task(takes_context=True, schedulable=True, on_failure=report)
 def overbook(context, seat, row=1):
-    book(seat)
     raise ValueError("overbooked")

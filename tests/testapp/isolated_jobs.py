@@ -128,16 +128,10 @@ async def report_async():
     await aprogress("half")
 
 
-@step
-def record(text):
-    calls.append(text)
-
-
-@task
-def call_steps():
-    record("before")
-    sleep(3600)
-    record("after")
+@task(takes_context=True, max_attempts=2, interval=3600)
+def fail_once(context):
+    if context.attempt == 1:
+        raise ConnectionError
 
 
 @task
@@ -216,4 +210,4 @@ def signalled_step(file: str) -> None:
 
 @task(at_most_once=True)
 def signalled_in_step(file: str) -> None:
-    signalled_step(file)
+    signalled_step.call(file)

@@ -9,7 +9,7 @@ from typing import Any
 from django.contrib.auth.models import Group
 from django.utils import timezone
 
-from django_durable import sleep, step
+from django_durable import Snooze, step
 from django_durable.tasks import task
 from tests.testapp.lifecycle_workflows import pass_gate, trace
 from tests.testapp.models import Account
@@ -42,26 +42,6 @@ def succeed_at(context: Any, attempt: int) -> str:
     return str(context.task_result.worker_ids[-1])
 
 
-@step
-def draw() -> int:
-    calls.append("draw")
-    return len(calls)
-
-
-@task
-def draw_and_wait() -> int:
-    drawn = draw()
-    sleep(timedelta(hours=1))
-    return drawn
-
-
-@task
-def write(with_step: bool) -> None:
-    if with_step:
-        draw()
-    Group.objects.create(name=f"written {with_step}")
-
-
 @task(limit_key="account:{account_id}", partition_key="{region}", unique="{account_id}")
 def bill(account_id: int, region: str = "eu") -> None:
     calls.append(account_id)
@@ -85,7 +65,7 @@ def index(words: list[str]) -> int:
 
 @task(timeout=timedelta(hours=1))
 def wait_too_long() -> None:
-    sleep(timedelta(hours=2))
+    raise Snooze(timedelta(hours=2))
 
 
 def _longer_each_time(failures: int, error: BaseException) -> float:
@@ -121,7 +101,6 @@ def edit_and_reindex(context, policy):
     echo.using(deduplication_id="d", on_duplicate=policy).enqueue()
     if context.attempt == 1:
         raise ConnectionError
-    sleep(60)
 
 
 @step

@@ -113,13 +113,23 @@ def test_pytest_fail_in_the_check_reports_the_crash_point():
 @pytest.mark.parametrize(
     ("body", "told"),
     [
-        (lambda: upsert("b") if booked() else [book("a"), upsert("b")], "called 'upsert' as step 1"),
-        (lambda: None if booked() else book("a"), f"ended without calling {book.name!r}"),
-        (lambda: upsert("b") if booked() else [book("a"), sleep(60)], "Without a crash: run"),
+        (
+            lambda again: upsert("b") if again else [book("a"), upsert("b")],
+            "called 'upsert' as step 1",
+        ),
+        (lambda again: None if again else book("a"), f"ended without calling {book.name!r}"),
+        (lambda again: upsert("b") if again else [book("a"), sleep(60)], "Without a crash: run"),
     ],
 )
 def test_assert_survives_fails_for_a_nondeterministic_workflow_even_if_the_check_passes(body, told):
-    assert told in failure(declare(body).enqueue)
+    executions = []
+
+    def count_and_call():
+        executions.append(True)
+        return body(len(executions) > 1)
+
+    flow = declare(count_and_call)
+    assert told in failure(lambda: executions.clear() or flow.enqueue())
 
 
 def test_assert_survives_fails_if_a_step_raises_when_it_is_repeated_after_a_simulated_crash():
