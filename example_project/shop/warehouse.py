@@ -37,7 +37,7 @@ def reserve(order: Order) -> None:
 
 def release(order: Order) -> None:
     """Release the stock that is reserved for an order and is still in the warehouse."""
-    if order.shipments.exists():
+    if order.shipments.exists() or order.movements.filter(reason=Reason.RELEASE).exists():
         return
     reservations = list(order.movements.filter(reason=Reason.RESERVATION).order_by("product_id"))
     _lock_stock(movement.product_id for movement in reservations)
