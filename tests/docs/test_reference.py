@@ -186,7 +186,7 @@ def test_each_option_of_the_backend_is_listed():
 
 def test_each_cause_of_a_wait_is_listed():
     listed = re.findall(r"`([A-Z_]+)`", section("control.md", "Inspecting a run"))
-    assert listed == list(control.Cause.__members__)
+    assert list(dict.fromkeys(listed)) == list(control.Cause.__members__)
 
 
 def test_each_command_is_listed():

@@ -5,7 +5,7 @@ from unittest.mock import Mock
 import pytest
 from django.core.management import CommandError, call_command
 
-from django_durable import continue_as_new, patch, recv, send, workflow
+from django_durable import continue_as_new, patch, recv, send, step, workflow
 from django_durable.testing import drain
 from tests.docs.blocks import blocks
 from tests.support.declarations import undeclare
@@ -77,6 +77,25 @@ def test_a_run_with_changed_arguments_waits_until_they_are_accepted(page, old_ru
     page.run_snippet("control.accept_arguments")
     drain()
     assert (old_run.status, page.payments.charge.call_count) == ("SUCCESS", 1)
+
+
+def test_the_command_for_a_group_accepts_its_runs(page):
+    texts = ["Recipt"]
+    send_receipt = step(name="shop.send_receipt")(lambda text: None)
+
+    @workflow(name="shop.fulfil")
+    def fulfil():
+        send_receipt(texts[-1])
+        recv("packed")
+
+    runs = fulfil.enqueue(), fulfil.enqueue()
+    drain()
+    texts.append("Receipt")
+    assert finish(*runs) == {"DELAYED"}
+    (block,) = blocks("console", "docs/production/troubleshooting.md")
+    call_command(*block.split()[3:], "--noinput")
+    drain()
+    assert {run.status for run in runs} == {"SUCCESS"}
 
 
 def test_a_run_that_a_patch_restarts_finishes_although_durable_replay_rejects_it(old_run, capsys):
