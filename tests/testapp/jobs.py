@@ -80,7 +80,7 @@ def fail() -> None:
 
 @task
 def pass_gate_by_steps(gate: str) -> list[str]:
-    return [trace("before"), pass_gate(gate), trace("behind")]
+    return [trace.call("before"), pass_gate.call(gate), trace.call("behind")]
 
 
 @task(takes_context=True)

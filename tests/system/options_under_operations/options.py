@@ -142,7 +142,7 @@ def a_hold_of_its_key_stops_it(case):
 def it_shares_the_limit_of_its_key(case):
     Limit.objects.set(PLACE, max_running=1)
     rival = enqueue_rival(limit_key=PLACE, priority=100)
-    case.behaviour = partial(sleep, DAY)
+    case.behaviour = partial(case.linger, DAY)
     if case.kind.name != "workflow":  # A task can't keep its place while it waits, so the rival goes first.
         with case.paused():
             case.wait()

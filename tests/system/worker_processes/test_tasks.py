@@ -19,7 +19,7 @@ from tests.testapp.models import Probe
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 
 
-def test_the_task_of_a_killed_worker_continues_after_its_recorded_steps(start: Any, settings: Any) -> None:
+def test_the_task_of_a_killed_worker_starts_again_at_its_first_line(start: Any, settings: Any) -> None:
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from tests.testapp.jobs import pass_gate_by_steps
 
@@ -34,7 +34,7 @@ def test_the_task_of_a_killed_worker_continues_after_its_recorded_steps(start: A
     start()
     until(lambda: result.refresh() or result.is_finished)
     assert result.return_value == ["before", "shared", "behind"]
-    assert hits() == {(result.id, "before"): 1, (result.id, "behind"): 1}
+    assert hits() == {(result.id, "before"): 2, (result.id, "behind"): 1}
 
 
 @pytest.mark.parametrize("how", [signal.SIGKILL, signal.SIGTERM])
