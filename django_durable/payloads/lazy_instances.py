@@ -199,7 +199,7 @@ class Reference(Lazy):
             self._find_own().__dict__["_extra_attribute"] = name
 
     def __str__(self) -> str:
-        return self._model.__str__(self) if self._find_seal() else str(self._load())  # type: ignore[arg-type]
+        return self._model.__str__(self) if self._find_seal() else str(self._load())
 
     def __repr__(self) -> str:
         instance = self._wrapped
@@ -225,13 +225,13 @@ class Reference(Lazy):
         return self.__getattr__("__class__")
 
     def __eq__(self, other: object) -> Any:
-        return self._model.__eq__(self, other) if self._wrapped is empty else self._wrapped == other  # type: ignore[arg-type]
+        return self._model.__eq__(self, other) if self._wrapped is empty else self._wrapped == other
 
     def __ne__(self, other: object) -> bool:
         return not self == other
 
     def __hash__(self) -> Any:
-        return self._model.__hash__(self) if self._wrapped is empty else hash(self._wrapped)  # type: ignore[arg-type]
+        return self._model.__hash__(self) if self._wrapped is empty else hash(self._wrapped)
 
     def __bool__(self) -> bool:
         if hasattr(self._model, "__bool__") or hasattr(self._model, "__len__"):

@@ -13,6 +13,7 @@ from django.test import override_settings
 
 from django_durable import Status, step, workflow
 from django_durable.exceptions import StepRetriesExhausted, repetition
+from django_durable.payloads import errors
 from django_durable.payloads.error_state import TEXT
 from django_durable.payloads.serializer import decode_error, encode_error
 from django_durable.tasks import task
@@ -85,12 +86,13 @@ def test_an_argument_that_does_not_fit_cannot_be_mistaken_for_a_list():
 
 @pytest.mark.parametrize("character", ["x", b"x"])
 def test_a_text_is_stored_whole_or_cannot_be_used(character):
-    shared = Node([])
+    shared = SimpleNamespace()
     error = as_attribute([character * TEXT, character * (TEXT + 1), shared, shared])
     for _ in range(2):  # A workflow that doesn't catch the error stores it again.
         error = store(error)
         whole, left_out, first, second = error.details
-        assert (whole, first) == (character * TEXT, second)
+        assert whole == character * TEXT
+        assert first is second
         with pytest.raises(TypeError, match="TooLargeToStore"):
             len(left_out)
         assert "part of details" in error.__notes__[0]
@@ -168,6 +170,7 @@ def test_only_the_argument_that_cannot_be_printed_is_replaced():
 @pytest.mark.parametrize("shape", SHAPES)
 def test_the_work_grows_no_faster_than_the_size(shape, node, place, monkeypatch):
     monkeypatch.setattr(repetition, "PRINTED_ALLOWANCE", 100_000)  # Counting the calls is slow.
+    monkeypatch.setattr(errors, "SIZE_BUDGET", 512 * 1024)
     small, large = (PLACES[place](build_graph(shape, size, NODES[node])) for size in (1000, 10_000))
     # An error that doesn't fit is written twice.
     assert count_calls(encode_error, large) < 2 * 11 * count_calls(encode_error, small)

@@ -53,7 +53,9 @@ def call(request, account):
     return call
 
 
-@pytest.mark.parametrize("name", [name for name in USES if name not in ("save", "create", "refresh", "query")])
+@pytest.mark.parametrize(
+    "name", [name for name in USES if name not in ("save", "create", "refresh", "query")]
+)
 def test_using_a_field_is_refused_with_its_line(call, name):
     use, told = USES[name]
     with pytest.raises(NeedsStep, match=f"'rows.body' {told} outside") as raised:
