@@ -8,6 +8,7 @@ import pytest
 
 from django_durable import Status, arecv, recv, send, step, workflow
 from django_durable.testing import advance, drain
+from tests.support.lenient_runs import make_lenient
 
 pytestmark = pytest.mark.django_db
 
@@ -65,6 +66,18 @@ def test_a_replay_stores_the_undo_that_a_step_has_gained_in_the_order_of_the_ste
     run.cancel()
     drain()
     assert undone == ["rest", "stock", "deposit"]
+
+
+def test_a_run_of_an_earlier_release_gains_no_undo():
+    reserving = step(reserve)
+    run = workflow(name="reserves")(lambda: (reserving("stock"), recv(), recv())).enqueue()
+    drain()
+    reserving = step(undo=undo)(reserve)
+    send(make_lenient(run), None)
+    drain()
+    run.cancel()
+    drain()
+    assert undone == []
 
 
 def test_a_fork_does_not_undo_a_step_that_it_has_copied():

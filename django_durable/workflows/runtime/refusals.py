@@ -50,7 +50,7 @@ MAY_USE_DATABASE = (
 NOT_IN_TASK = (
     "a task records nothing, and always starts at its first line. Declare it with @workflow instead of @task."
 )
-OR_CALL = " If each attempt of the task may repeat the step, write {}.call() instead."
+OR_CALL = " If each attempt of the task may repeat the step, write {} instead."
 NO_UNDO = "its undo would never execute. Call it from the workflow function."
 NO_KEY = (
     "a repeat would get another idempotency key. Call it from the workflow function, or pass it an "
@@ -107,7 +107,9 @@ def check_unrecorded_step(step: StepDeclaration, call: Call, *, may_repeat: bool
     lacks_key = step.lacks_idempotency_key(*call)
     if not may_repeat:
         name = getattr(step.function, "__name__", step.name)
-        check_not_in_task(action, "" if step.undo or lacks_key else OR_CALL.format(name))
+        is_blocking = context.is_async and not step.is_async
+        instead = f"await sync_to_async({name}.call)()" if is_blocking else f"{name}.call()"
+        check_not_in_task(action, "" if step.undo or lacks_key else OR_CALL.format(instead))
     if (step.undo or lacks_key) and not context.run.is_lenient:
         caller = f"{'task' if outer.is_task else 'step'} {outer.name!r}"
         reason = NO_UNDO if step.undo else NO_KEY
