@@ -19,8 +19,9 @@ import requests
 from django.core.management import call_command
 from django.db import connection
 
-from django_durable import control, get_event, read_stream, retrieve, schedules, send
+from django_durable import control, get_event, read_stream, recv, retrieve, schedules, send, step, workflow
 from django_durable.exceptions import (
+    NeedsWorkflow,
     TaskInterrupted,
     TooManyBranches,
     TransitionRefused,
@@ -55,6 +56,7 @@ from tests.releases.dumps import DUMPS, choose_dumps, new_database, restored
 from tests.releases.fill import CENTURY, DAY, values
 from tests.releases.stored_schedules import TASKS, asked, confirm, declare
 from tests.releases.stored_workflows import HOUR, Declined, called, keeps
+from tests.support.declarations import undeclare
 from tests.testapp.models import Customer, Ledger, Order, Owner, Place, Restaurant, RushOrder
 
 pytestmark = pytest.mark.usefixtures("_no_warnings_about_replays")
@@ -157,7 +159,7 @@ def test_a_worker_finishes_the_runs_of_an_earlier_release_without_repeating_step
     found = {id: retrieve(id).result_now for id in WAITING}
     assert found == {id: [*BEGUN, value, "last"] for id, (value, _) in WAITING.items()}
     assert retrieve("branches").result_now == [["a 1", 1, "a 2"], ["b 1", 2, "b 2"]]
-    assert Counter(called) == Counter(["b 2", *(step for _, steps in WAITING.values() for step in steps)])
+    assert Counter(called) == Counter(["b 2", *(name for _, steps in WAITING.values() for name in steps)])
 
 
 @since_0_2
@@ -201,9 +203,33 @@ def test_stored_tasks_keep_their_results_and_unfinished_ones_continue():
     assert (results["ready"].task.priority, confirm.enqueue("ready").id) == (3, results["ready"].id)
     asked.clear()
     send(results["waiting"].id, "yes"), send(results["ready"].id, "yes"), drain()
-    for name, result in results.items():
-        result.refresh()
-        assert result.return_value == [name, "yes"]
+    for name in ("ended", "waiting"):
+        results[name].refresh()
+        assert results[name].return_value == [name, "yes"]
+
+    # This one hadn't begun, so it needs the upgrade step.
+    ready = retrieve(results["ready"].id)
+    with pytest.raises(NeedsWorkflow):
+        ready.result()
+    redeclare_as_workflow(confirm)
+    ready.retry()
+    drain()
+    assert (ready.result_now, asked) == (["ready", "yes"], ["ready"])
+
+
+def redeclare_as_workflow(task, **options):
+    """Follow the upgrade step for a task that has steps or waits."""
+    undeclare(task.module_path)
+    workflow(name=task.module_path, **options)(task.func)
+
+
+@since_0_2
+def test_queued_and_waiting_tasks_continue_after_they_are_redeclared_as_workflows():
+    runs = {row.status: retrieve(row.id) for row in control.list_workflows(name=confirm.module_path)}
+    redeclare_as_workflow(confirm)
+    asked.clear()
+    send(runs["WAITING"], "yes"), send(runs["ENQUEUED"], "yes"), drain()
+    assert (runs["WAITING"].result_now, runs["ENQUEUED"].result_now) == (["waiting", "yes"], ["ready", "yes"])
     assert asked == ["ready"]
 
 
@@ -333,15 +359,33 @@ def test_a_stored_async_run_and_a_stored_snoozed_step_finish_after_the_upgrade(e
 def test_tasks_keep_their_retries_and_failure_handlers_and_queued_duplicates_after_an_upgrade(effects):
     rows = control.list_workflows(name=features.export.module_path, newest_first=False)
     retrying, waiting, follower = (features.export.get_result(row.id) for row in rows)
+    assert (len(retrying.errors), waiting.status, follower.status) == (1, "RUNNING", "READY")
+    redeclare_as_workflow(features.export, on_failure=features.close)
     retrieve(waiting.id).cancel()
     for _ in range(2):
         shift(HOUR)
         drain(features.QUEUE)
-    for result in retrying, waiting, follower:
-        result.refresh()
-    assert (retrying.return_value, len(retrying.errors)) == ("retrying", 1)
-    assert (waiting.status, follower.return_value) == ("FAILED", "waiting")
+    assert [retrieve(each.id).result_now for each in (retrying, follower)] == ["retrying", "waiting"]
+    assert (retrieve(retrying.id).record.attempt, retrieve(waiting.id).status) == (1, "CANCELLED")
     assert about(effects, "waiting")[:2] == ["close waiting", "export waiting"]
+
+
+@since_0_3
+def test_a_stored_task_that_had_not_reached_its_wait_is_held_until_it_is_a_workflow(effects):
+    rows = control.list_workflows(name=features.export.module_path, newest_first=False)
+    retrying, waiting, _ = (retrieve(row.id) for row in rows)
+    for _ in range(3):
+        shift(HOUR)
+        drain(features.QUEUE)
+    assert (waiting.result_now, retrying.status, retrying.follow_ups()) == ("waiting", "DELAYED", [])
+    assert "NeedsWorkflow" in retrying.record.error
+    assert about(effects, "retrying") == ["export retrying"]
+
+    redeclare_as_workflow(features.export)
+    control.set_delay(retrying, delay=0)
+    send(retrying, "exported")
+    drain(features.QUEUE)
+    assert retrying.result_now == "exported"
 
 
 @since_0_4
@@ -812,8 +856,9 @@ def test_a_stored_error_keeps_its_masked_request(effects, execute):
         with pytest.raises(requests.ConnectionError, match="refused") as raised:
             retrieve(id).result(timeout=0)
         request = raised.value.request
-        assert (request.url, request.body) == (stored_errors.URL, "user=ann&password=********")
-        assert request.headers["Partner-Key"] == "********"
+        assert (request.url, request.headers["Partner-Key"]) == (stored_errors.URL, "********")
+        if id == "masked error":  # The other error has been stored again, and now without its body.
+            assert request.body == "user=ann&password=********"
     assert effects == []
 
 
@@ -853,6 +898,20 @@ def test_stored_tasks_that_wait_for_their_parts_finish(effects, execute, setting
 
 
 @since_0_11
+def test_stored_tasks_that_sleep_or_wait_for_parts_finish_as_workflows(effects, execute, settings):
+    settings.DURABLE = stored_waiting_tasks.DURABLE
+    redeclare_as_workflow(stored_waiting_tasks.welcome)
+    redeclare_as_workflow(stored_waiting_tasks.publish)
+    control.unpause_workflows(stored_waiting_tasks.render.run_name)
+    shift(2 * HOUR)
+    execute(stored_waiting_tasks.QUEUE)
+    assert statuses("task asleep", "task with part", "task with named part") == ["SUCCESS"] * 3
+    assert about(effects, "Eve") == ["remind Eve"]
+    assert about(effects, "help") == ["render help", "publish help"]
+    assert effects.count("publish home") == 1
+
+
+@since_0_11
 def test_a_stored_run_that_reads_its_argument_sees_what_its_step_has_saved(effects, execute):
     send("reads a field", None)
     execute(stored_reads.QUEUE)
@@ -861,10 +920,29 @@ def test_a_stored_run_that_reads_its_argument_sees_what_its_step_has_saved(effec
 
 
 @since_0_11
-def test_a_stored_run_does_not_lose_a_field_that_it_has_assigned(execute):
-    send("assigns a field", None)
+def test_a_stored_run_that_has_assigned_a_field_waits_until_a_step_does_that(effects, execute):
+    run = retrieve("assigns a field")
+    send(run, None)
     execute(stored_reads.QUEUE)
-    assert (retrieve("assigns a field").status, Owner.objects.get(pk=2).name) == ("SUCCESS", "Bob")
+    assert (run.status, Owner.objects.get(pk=2).name) == ("DELAYED", "Bo")
+    assert all(part in run.record.error for part in ("NeedsStep", "Owner.name", "stored_reads.py"))
+
+    @step
+    def save_name(owner, name):
+        owner.name = name
+        owner.save()
+
+    undeclare("stored.rename")
+
+    @workflow(name="stored.rename")
+    def rename(owner, name):
+        features.record(f"ask {name}")
+        recv()
+        save_name(owner, name)
+
+    shift(HOUR)
+    execute(stored_reads.QUEUE)
+    assert (run.status, Owner.objects.get(pk=2).name, effects) == ("SUCCESS", "Bob", [])
 
 
 @since_0_11

@@ -576,3 +576,27 @@ def forget_tracing():
     around_steps.clear()
     workflow_enqueued.disconnect(dispatch_uid="django_durable.tracing")
     caller_context._load_hook.cache_clear()
+
+
+@pytest.mark.parametrize("needs", [None, "undo", "key"])
+def test_a_task_can_call_a_step_unless_that_needs_a_record(app, needs):
+    steps = {
+        None: step(name="plain")(lambda: calls.append("step")),
+        "undo": step(name="reserve", undo=step(name="release")(lambda: None))(lambda: calls.append("step")),
+        "key": step(name="charge")(lambda idempotency_key: calls.append("step")),
+    }
+
+    @app.task(name="use_step", shared=False, autoretry_for=(Exception,), default_retry_delay=0)
+    def use_step():
+        calls.append("task")
+        steps[needs]()
+
+    result = use_step.delay()
+    drain()
+    if needs is None:
+        assert (result.state, calls) == ("SUCCESS", ["task", "step"])
+    else:
+        assert (result.state, calls) == ("FAILURE", ["task"])
+        assert all(
+            part in retrieve(result.id).record.error for part in ("NeedsWorkflow", "use_step", __file__)
+        )

@@ -115,6 +115,24 @@ def rounds(releases):
     return releases
 
 
+@workflow(name="mixed.hand_out")
+def hand_out():
+    releases = []
+    for topic in TOPICS:
+        releases.append(book(f"hand out {topic}"))
+        once.enqueue(f"job {topic}")
+        recv(topic)
+    return releases
+
+
+@workflow(name="mixed.queries")
+def queries():
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT 1")
+    recv()
+    return book("queried")
+
+
 @workflow(name="mixed.waits")
 def waits():
     recv()
@@ -134,6 +152,15 @@ def reserve():
 @workflow(name="mixed.close")
 def close(run):
     return book("close")
+
+
+@workflow(name="mixed.buy_twice")
+def buy_twice():
+    reserve()
+    recv()
+    reserve()
+    recv()
+    raise LookupError("out of stock")
 
 
 @workflow(name="mixed.buy", on_failure=close)
@@ -171,3 +198,21 @@ async def fan_out(path, slots):
     tasks = [asyncio.create_task(call(each)) for each in (write_if_exists, note)]
     await asyncio.wait(tasks)
     return [task.result() for task in tasks]
+
+
+@step
+def open_file(path):
+    Path(path).stat()
+
+
+@workflow(name="mixed.open_all")
+def open_all(paths):
+    """Go on after an error, and raise it at the end."""
+    errors = []
+    for path in paths:
+        try:
+            open_file(path)
+        except OSError as error:
+            errors.append(error)
+    if errors:
+        raise errors[0]
