@@ -64,9 +64,10 @@ def due_in(run, length: timedelta, column: str = "delay_until") -> bool:
 
 
 def test_the_delay_and_expiry_of_an_enqueue_count_a_day_as_24_hours():
-    run = echo.using(delay=AHEAD, expires_in=AHEAD).enqueue(1)
+    later = AHEAD + timedelta(seconds=1)
+    run = echo.using(delay=AHEAD, expires_in=later).enqueue(1)
     assert due_in(run, AHEAD)
-    assert due_in(run, AHEAD, "expires_at")
+    assert due_in(run, later, "expires_at")
 
 
 def test_set_delay_counts_a_day_as_24_hours():

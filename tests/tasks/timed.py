@@ -54,12 +54,6 @@ def fail_once(context, seconds):
             raise ConnectionError
 
 
-@task
-def in_steps(seconds):
-    work(seconds)
-    work(seconds)
-
-
 @task(isolated="reuse")
 def in_process():
     return time.time()

@@ -13,6 +13,7 @@ from pathlib import Path
 from django.db import DatabaseError, close_old_connections, connection, connections
 
 from django_durable import step, workflow
+from django_durable.payloads.lazy_instances import unsealed
 from tests.testapp.models import Ledger
 
 
@@ -154,6 +155,7 @@ def call(name, file, **options):
 
 
 @workflow
+@unsealed()  # The function of a lenient run may query.
 def call_in_body(name, file):
     """Call a step's plain function, as a task would."""
     return globals()[name].__wrapped__(file)

@@ -13,7 +13,6 @@ from tests.system.production_stack.servers import Postgres
 SETTINGS = """
 LANGUAGE_CODE = "en"
 PARLER_ENABLE_CACHING = False
-TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 """
 MODELS = """
 from django.db import models
@@ -53,7 +52,6 @@ from django.db.models import F
 
 from app.models import Order, Parcel, Product, Wallet
 from django_durable import step, step_context, workflow
-from django_durable.tasks import task
 
 @step
 def plain(action, row):
@@ -98,15 +96,12 @@ def restock(product):
     Product.objects.filter(pk=product.pk).update(stock=1)
 
 def translate(product):
+    product.set_current_language("de")
     product.title = "Stuhl"
     product.save()
 
-def choose_language_and_translate(product):
-    product.set_current_language("de")
-    translate(product)
-
-def process(way, translate, wallet, order, parcel, product):
-    call = globals()[way].call
+def process(way, wallet, order, parcel, product):
+    call = globals()[way]
     for row, actions in [
         (wallet, [read_balance, debit, save]),
         (order, [pay_through_another_instance, save]),
@@ -118,12 +113,16 @@ def process(way, translate, wallet, order, parcel, product):
 
 @workflow
 def with_arguments(way, wallet, order, parcel, product):
-    process(way, choose_language_and_translate, wallet, order, parcel, product)
+    process(way, wallet, order, parcel, product)
 
-@task
-def with_queries(way, *rows):
-    managers = [Wallet.objects, Order.objects, Parcel.objects, Product.objects.language("de")]
-    process(way, translate, *(manager.get(pk=row.pk) for manager, row in zip(managers, rows)))
+@step
+def find(*rows):
+    managers = [Wallet.objects, Order.objects, Parcel.objects, Product.objects]
+    return [manager.get(pk=row.pk) for manager, row in zip(managers, rows)]
+
+@workflow
+def with_results(way, *rows):
+    process(way, *find(*rows))
 """
 SCRIPT = """
 import json
@@ -156,7 +155,7 @@ def shop(tmp_path_factory):
         yield project
 
 
-@pytest.fixture(scope="module", params=["with_arguments", "with_queries"])
+@pytest.fixture(scope="module", params=["with_arguments", "with_results"])
 def job(request):
     return request.param
 

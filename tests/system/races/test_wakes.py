@@ -58,7 +58,7 @@ def change(run, statement, params, **wakes):
         "call_key": None,
         "output": "null",
         "record_serialization": "json",
-        "fingerprints": None,
+        "digest": None,
     }
     return Change(
         run.fence, statement, {**call, **params, "serialization": "json"}, CommitCheck.CHECKPOINT, **wakes
