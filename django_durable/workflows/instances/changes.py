@@ -62,14 +62,20 @@ class Baseline:
     def follow(self, instance: Model, row: Model) -> None:
         """Give the instance's unchanged fields the values of its row, and drop what is outdated by that."""
         current, stored = _read_fields(instance), _read_fields(row)
-        related = instance._state.fields_cache
+        related, outdated = instance._state.fields_cache, []
         for field in (each for each in instance._meta.concrete_fields if each.attname in stored):
             name, value = field.attname, current.get(field.attname, ...)
             # An open file has to be read from its start again.
             is_outdated = stored[name] != value or isinstance(vars(instance).get(name), File)
             if is_outdated and value == self._values.get(name, ...):
-                vars(instance)[name] = vars(row)[name]
+                outdated.append(name)
                 related.pop(field.name, None)
+        if outdated and type(instance).refresh_from_db is not Model.refresh_from_db:  # It may track changes.
+            for name in outdated:
+                vars(instance).pop(name, None)  # django-fsm refuses to overwrite a protected field.
+            tenants.bind_to(instance.refresh_from_db, self.tenants)(using=row._state.db, fields=outdated)
+        else:
+            vars(instance).update({name: vars(row)[name] for name in outdated})
         self._values = stored
         for name in [name for name, each in related.items() if each is None]:
             del related[name]

@@ -5,6 +5,7 @@ Such a step shares its instances with its caller, like any function.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
@@ -24,7 +25,7 @@ def undoing_failure(values: Sequence[Any]) -> Iterator[None]:
     for each in found:
         if type(each) is Reference and compat.get_running_loop() is None:
             each._look_up()
-    restorers = [_remember(each) for each in list_loaded(found)]
+    restorers = [remember(each) for each in list_loaded(found)]
     try:
         yield
     except BaseException:
@@ -33,7 +34,7 @@ def undoing_failure(values: Sequence[Any]) -> Iterator[None]:
         raise
 
 
-def _remember(instance: Model) -> Callable[[], None]:
+def remember(instance: Model) -> Callable[[], None]:
     """Return a function that undoes all changes to an instance, other than the key of an insert."""
     before, related = _copy_containers(vars(instance)), {**instance._state.fields_cache}
     was_new = instance._state.adding
@@ -50,6 +51,6 @@ def _remember(instance: Model) -> Callable[[], None]:
 
 
 def _copy_containers(value: Any, depth: int = 20) -> Any:
-    if type(value) is dict and depth:
-        return {key: _copy_containers(item, depth - 1) for key, item in value.items()}
+    if type(value) in (dict, defaultdict) and depth:
+        return value | {key: _copy_containers(item, depth - 1) for key, item in value.items()}
     return [_copy_containers(item, depth - 1) for item in value] if type(value) is list and depth else value

@@ -6,6 +6,7 @@ import asyncio
 import copy
 
 import pytest
+from django.db.models import Model
 
 from django_durable import Status, step
 from django_durable.exceptions import NeedsStep, UnsavedChanges
@@ -227,6 +228,23 @@ def test_a_new_instance_can_be_saved_by_a_step():
     assert start(body, is_lenient=True).result() == ("new", 1)
 
 
+def test_a_retry_gets_a_new_or_queried_instance_without_the_changes_of_the_failed_attempt(account):
+    @step(atomic=True, **RETRIED)
+    def credit(row):
+        row.pending.append(5)
+        row.balance += sum(row.pending)
+        row.save()
+        fail_once()
+
+    def body():
+        for row in (Owner.objects.get(), Owner()):
+            row.pending = []
+            credit(row)
+
+    start(body, is_lenient=True).result()
+    assert [row.balance for row in Owner.objects.all()] == [5, 5]
+
+
 def test_async_code_keeps_the_related_objects_that_it_has_selected(account):
     async def body():
         account = await Account.objects.select_related("owner").aget()
@@ -234,6 +252,20 @@ def test_async_code_keeps_the_related_objects_that_it_has_selected(account):
         return await aevaluate(account, "account.owner.name"), account.owner.name
 
     assert start(body, is_lenient=True).result() == ("bob", "bob")
+
+
+def test_a_model_that_tracks_its_changes_is_told_of_a_reload(account, monkeypatch):
+    def refresh_from_db(self, **options):
+        Model.refresh_from_db(self, **options)
+        self.loaded_name = self.name
+
+    def body():
+        account = Account.objects.get()
+        change(name="paid")
+        return evaluate(account, "account.loaded_name")
+
+    monkeypatch.setattr(Account, "refresh_from_db", refresh_from_db)
+    assert start(body, is_lenient=True).result() == "paid"
 
 
 def test_a_copy_keeps_its_values(account):
