@@ -22,7 +22,7 @@ from django_durable.exceptions import (
     RuleViolation,
 )
 from django_durable.payloads.lazy_instances import owner_here
-from django_durable.registry import Call, StepDeclaration
+from django_durable.registry import Call, StepDeclaration, workflows
 from django_durable.workflows.instances.attempt import AttemptInstances
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
@@ -109,9 +109,13 @@ def check_unrecorded_step(step: StepDeclaration, call: Call, *, may_repeat: bool
         name = getattr(step.function, "__name__", step.name)
         is_blocking = context.is_async and not step.is_async
         instead = f"await sync_to_async({name}.call)()" if is_blocking else f"{name}.call()"
+        if step.is_async and not context.is_async:  # Otherwise, nothing would await the coroutine.
+            instead = f"asyncio.run({instead})"
         check_not_in_task(action, "" if step.undo or lacks_key else OR_CALL.format(instead))
     if (step.undo or lacks_key) and not context.run.is_lenient:
-        caller = f"{'task' if outer.is_task else 'step'} {outer.name!r}"
+        # Each attempt of a Celery task is a recorded step.
+        is_task = outer.is_task or (outer.number is not None and workflows.is_task(context.run.name))
+        caller = f"task {context.run.name!r}" if is_task else f"step {outer.name!r}"
         reason = NO_UNDO if step.undo else NO_KEY
         raise refuse(context, NeedsWorkflow(caller, action, find_current_line(), reason))
 
