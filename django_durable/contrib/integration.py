@@ -11,12 +11,7 @@ from django_durable.database import clock
 from django_durable.database.connections import discard_connection, discard_if_lost
 from django_durable.database.errors import is_refused_write
 from django_durable.database.locks import retry_while_locked
-from django_durable.database.retry import (
-    OUTAGE_BACKOFF,
-    is_in_transaction,
-    is_transient,
-    transaction,
-)
+from django_durable.database.retry import OUTAGE_BACKOFF, is_in_transaction, is_transient, transaction
 from django_durable.database.reuse import (
     close_spare_connections,
     discard_unusable_transactions,

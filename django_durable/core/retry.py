@@ -10,13 +10,7 @@ from enum import StrEnum
 from random import random as chance
 from typing import Any, NamedTuple
 
-from django_durable.core.validators import (
-    check_delay,
-    check_duration,
-    check_integer,
-    invalid,
-    is_number,
-)
+from django_durable.core.validators import check_delay, check_duration, check_integer, invalid, is_number
 from django_durable.exceptions import InvalidOption
 
 BackoffFunction = Callable[[int, BaseException | None], Any]

@@ -27,11 +27,7 @@ from django_durable.inspection.history import (
 from django_durable.inspection.log_lines import RunLog, read_log
 from django_durable.inspection.payloads import Payload, Retries, parse_retries
 from django_durable.management.arguments import format_age, format_instant
-from django_durable.management.output import (
-    pluralize,
-    printable,
-    table,
-)
+from django_durable.management.output import pluralize, printable, table
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads.errors import Failure, restore, root_cause, summary

@@ -44,13 +44,7 @@ from django_durable.models.base import (
 )
 from django_durable.models.fields import KeyField
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.planner.limits import (
-    Rate,
-    ScopeLimits,
-    ScopeUsage,
-    limit_bucket,
-    validate_period,
-)
+from django_durable.planner.limits import Rate, ScopeLimits, ScopeUsage, limit_bucket, validate_period
 
 INVALID_PATTERN = "A pattern must end with *, and contain no other *."
 NOT_A_PATTERN = (

@@ -15,10 +15,7 @@ from django.utils import timezone, translation
 from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
 from django_durable.core.options import Options
 from django_durable.database.locks import BACKOFF
-from django_durable.database.retry import (
-    check_login,
-    remember_outage,
-)
+from django_durable.database.retry import check_login, remember_outage
 from django_durable.database.statements import Rows
 from django_durable.exceptions import OutsideWorkflow, Superseded, WorkflowCancelled
 from django_durable.registry import WorkflowDeclaration
@@ -28,10 +25,7 @@ from django_durable.runs.reports import Query
 from django_durable.workflows.calls.results import read_results
 from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.processes.process import pausing_timeouts
-from django_durable.workflows.runtime.context import (
-    WorkflowContext,
-    enclosing_workflow,
-)
+from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
 
 
 class WorkflowWithOptions(Protocol):
