@@ -9,10 +9,9 @@ from typing import Any
 from django.contrib.auth.models import Group
 from django.utils import timezone
 
-from django_durable import Snooze, step
+from django_durable import Snooze
 from django_durable.tasks import task
 from tests.testapp.lifecycle_workflows import pass_gate, trace
-from tests.testapp.models import Account
 
 calls: list[Any] = []
 
@@ -101,21 +100,3 @@ def edit_and_reindex(context, policy):
     echo.using(deduplication_id="d", on_duplicate=policy).enqueue()
     if context.attempt == 1:
         raise ConnectionError
-
-
-@step
-def set_balances(balance: int) -> None:
-    Account.objects.update(balance=balance)
-
-
-@step
-def read_account(account: Account) -> list[Any]:
-    return [account.balance, account.name]
-
-
-@task
-def read_changed_account(account_id: int) -> list[Any]:
-    account = Account.objects.get(pk=account_id)
-    account.name = "unsaved"
-    set_balances(7)
-    return read_account(account)

@@ -115,7 +115,7 @@ def test_pytest_fail_in_the_check_reports_the_crash_point():
     [
         (
             lambda again: upsert("b") if again else [book("a"), upsert("b")],
-            "called 'upsert' as step 1",
+            "called 'upsert' (",
         ),
         (lambda again: None if again else book("a"), f"ended without calling {book.name!r}"),
         (lambda again: upsert("b") if again else [book("a"), sleep(60)], "Without a crash: run"),

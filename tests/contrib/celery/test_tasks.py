@@ -26,7 +26,7 @@ from kombu import Exchange, Queue
 from kombu.exceptions import ContentDisallowed
 
 from django_durable import control, retrieve, step, workflow
-from django_durable.exceptions import StepTimeout
+from django_durable.exceptions import NeedsWorkflow, StepTimeout
 from django_durable.instrumentation import subscribe
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.runs import caller_context
@@ -586,7 +586,7 @@ def test_a_task_can_call_a_step_unless_that_needs_a_record(app, needs):
         "key": step(name="charge")(lambda idempotency_key: calls.append("step")),
     }
 
-    @app.task(name="use_step", shared=False, autoretry_for=(Exception,), default_retry_delay=0)
+    @app.task(name=f"use_{needs}", shared=False, autoretry_for=(Exception,), default_retry_delay=0)
     def use_step():
         calls.append("task")
         steps[needs]()
@@ -597,6 +597,5 @@ def test_a_task_can_call_a_step_unless_that_needs_a_record(app, needs):
         assert (result.state, calls) == ("SUCCESS", ["task", "step"])
     else:
         assert (result.state, calls) == ("FAILURE", ["task"])
-        assert all(
-            part in retrieve(result.id).record.error for part in ("NeedsWorkflow", "use_step", __file__)
-        )
+        with pytest.raises(NeedsWorkflow, match=f"task '.*use_{needs}' called .*test_tasks.py"):
+            retrieve(result.id).result()
