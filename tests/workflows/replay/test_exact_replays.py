@@ -203,3 +203,23 @@ def test_a_mismatch_names_the_enqueued_workflow_and_the_line(is_added):
     with pytest.raises(UnexpectedStep, match=r"test_exact_replays\.py:\d+") as raised:
         run.result()
     assert "test_exact_replays.child" in str(raised.value)
+
+
+def test_an_enqueue_that_is_added_before_another_is_not_taken_for_a_changed_argument():
+    is_added = False
+
+    @workflow
+    def body():
+        if is_added:
+            close.enqueue("other")
+        child.enqueue("text")
+        recv(timeout=3600)
+
+    run = body.enqueue()
+    drain()
+    is_added = True
+    send(run, None)
+    drain()
+    with pytest.raises(UnexpectedStep, match=r"test_exact_replays\.close") as raised:
+        run.result(timeout=0)
+    assert not isinstance(raised.value, ArgumentsChanged)
