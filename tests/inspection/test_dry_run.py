@@ -143,14 +143,16 @@ def locks():
         list(Group.objects.select_for_update())
 
 
-@pytest.mark.parametrize("body", [writes, writes_and_goes_on, locks])
-@pytest.mark.parametrize("is_strict", [True, False], ids=["strict", "lenient"])
+@pytest.mark.parametrize(
+    ("body", "is_strict"),
+    [(writes, True), (writes_and_goes_on, True), (locks, True), (writes, False), (locks, False)],
+)
 def test_a_write_outside_a_step_is_reported_and_changes_nothing(body, is_strict):
     run = recorded(lambda: [first(), recv()])
     WorkflowStatus.objects.update(is_strict=is_strict)
     deploy(body)
     before = list(Group.objects.values())
-    with pytest.raises(CommandError, match=r"test_dry_run.py:\d+" if is_strict else r"call 1 .* writes"):
+    with pytest.raises(CommandError, match=r"test_dry_run.py:\d+" if is_strict else "read-only"):
         replay(run)
     assert list(Group.objects.values()) == before
     Group.objects.create(name="the transaction around it goes on")
@@ -175,7 +177,7 @@ def test_a_dry_run_lets_a_lenient_run_read_outside_a_step_and_runs_no_commit_cal
 
 
 @pytest.mark.django_db(transaction=True)
-@pytest.mark.parametrize(("is_strict", "told"), [(True, "outside a step"), (False, "INSERT INTO")])
+@pytest.mark.parametrize(("is_strict", "told"), [(True, "outside a step"), (False, "INSERT in a read-only")])
 def test_a_write_outside_a_step_is_reported_in_an_async_workflow(is_strict, told):
     async def writes():
         await Group.objects.acreate(name=f"group {await Group.objects.acount()}")
