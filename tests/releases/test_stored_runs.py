@@ -932,16 +932,19 @@ def test_a_stored_run_that_has_assigned_a_field_waits_until_a_step_does_that(eff
         owner.name = name
         owner.save()
 
-    undeclare("stored.rename")
-
-    @workflow(name="stored.rename")
     def rename(owner, name):
         features.record(f"ask {name}")
         recv()
         save_name(owner, name)
 
     shift(HOUR)
-    execute(stored_reads.QUEUE)
+    undeclare("stored.rename")
+    try:
+        workflow(name="stored.rename")(rename)
+        execute(stored_reads.QUEUE)
+    finally:
+        undeclare("stored.rename")
+        workflows.add(stored_reads.rename.declaration)
     assert (run.status, Owner.objects.get(pk=2).name, effects) == ("SUCCESS", "Bob", [])
 
 
