@@ -21,6 +21,7 @@ MAX_ATTEMPTS = 1_000_000
 # This is small enough that adding it to any of a run's timestamps gives a value that can be stored.
 LONGEST_INTERVAL = 365 * 24 * 3600.0
 FACTOR = 2.0
+JITTER = 0.1
 BAD_BACKOFF = (
     "The backoff function %s %s, so the default delay is used. It has to take (attempt, error), and return "
     "seconds or a timedelta."
@@ -91,7 +92,7 @@ class RetryPolicy:
     as timedeltas.
 
     The delay after attempt n is `interval * backoff ** (n - 1)`, capped at `max_interval` and then reduced by
-    a random fraction of up to `jitter`. If `backoff` is a callable, `backoff(attempt, error)` returns the
+    a random fraction of up to JITTER. If `backoff` is a callable, `backoff(attempt, error)` returns the
     delay itself, in seconds or as a timedelta, and no jitter is applied. If the callable raises an exception
     or does not return a duration, a backoff factor of 2 is used instead.
 
@@ -103,7 +104,6 @@ class RetryPolicy:
     interval: float = 1.0
     backoff: float | BackoffFunction = FACTOR
     max_interval: float = 3600.0
-    jitter: float = 0.1
     retry_on: RetryOn | None = None
 
     def __post_init__(self) -> None:
@@ -119,8 +119,6 @@ class RetryPolicy:
         if not (_is_function(self.backoff) or (is_number(self.backoff) and self.backoff >= 1)):
             expected = "a factor of at least 1, or a callable (attempt, error) -> seconds"
             raise invalid("backoff", expected, self.backoff)
-        if not (is_number(self.jitter) and 0 <= self.jitter <= 1):
-            raise invalid("jitter", "a number from 0 to 1", self.jitter)
         object.__setattr__(self, "retry_on", _check_retry_on(self.retry_on))
 
     def allows(self, error: BaseException) -> bool:
@@ -138,14 +136,12 @@ class RetryPolicy:
             _add_note(error, f"not retried, because retry_on raised {type(failure).__name__}")
             return False
 
-    def delay(
-        self, attempt: int, error: BaseException | None = None, random: Callable[[], float] = chance
-    ) -> float:
+    def delay(self, attempt: int, error: BaseException | None = None) -> float:
         """Return the seconds to wait after `attempt` failed, from 0 to `max_interval`. Never raise."""
         if callable(self.backoff) and (custom := self._custom_delay(attempt, error)) is not None:
             return custom
         factor = FACTOR if callable(self.backoff) else self.backoff
-        return self._exponential_delay(attempt, factor) * (1 - self.jitter * random())
+        return self._exponential_delay(attempt, factor) * (1 - JITTER * chance())
 
     def _custom_delay(self, attempt: int, error: BaseException | None) -> float | None:
         try:

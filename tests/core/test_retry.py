@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 import math
 from datetime import timedelta
+from unittest import mock
 
 import pytest
 from hypothesis import given, settings
@@ -15,43 +16,44 @@ from django_durable.exceptions import InvalidOption
 from tests.payloads.stored import Quiet
 
 
-def no_chance():
-    return 0.0
+def drawing(chance):
+    return mock.patch("django_durable.core.retry.chance", return_value=chance)
 
 
-def steady(**options):
-    return RetryPolicy(**{"jitter": 0, **options})
+@pytest.fixture(autouse=True, scope="module")
+def _no_jitter():
+    with drawing(0.0):
+        yield
 
 
 def test_retry_delays_grow_by_the_backoff_factor_up_to_max_interval():
-    policy = steady(interval=1, backoff=2, max_interval=10)
+    policy = RetryPolicy(interval=1, backoff=2, max_interval=10)
     assert [policy.delay(attempt) for attempt in range(1, 7)] == [1, 2, 4, 8, 10, 10]
 
 
 def test_a_backoff_factor_of_one_gives_a_constant_delay():
-    assert steady(interval=3, backoff=1).delay(50) == 3
+    assert RetryPolicy(interval=3, backoff=1).delay(50) == 3
 
 
 @pytest.mark.parametrize("attempt", [400, 10_000, 10**9])
 def test_the_delay_for_a_huge_attempt_number_is_capped_at_max_interval(attempt):
-    assert steady(interval=10, backoff=10).delay(attempt) == 3600
-    assert steady(interval=0, backoff=10).delay(attempt) == 0
+    assert RetryPolicy(interval=10, backoff=10).delay(attempt) == 3600
+    assert RetryPolicy(interval=0, backoff=10).delay(attempt) == 0
 
 
 def test_an_attempt_number_below_one_counts_as_the_first():
-    assert steady(interval=3).delay(0) == steady(interval=3).delay(-5) == 3
+    assert RetryPolicy(interval=3).delay(0) == RetryPolicy(interval=3).delay(-5) == 3
 
 
 def test_intervals_may_be_timedeltas():
-    policy = steady(interval=timedelta(minutes=1), max_interval=timedelta(minutes=3))
+    policy = RetryPolicy(interval=timedelta(minutes=1), max_interval=timedelta(minutes=3))
     assert [policy.delay(1), policy.delay(2), policy.delay(3)] == [60, 120, 180]
 
 
-def test_jitter_only_shortens_the_delay():
-    policy = RetryPolicy(interval=100, jitter=0.5)
-    assert policy.delay(1, random=no_chance) == 100
-    assert policy.delay(1, random=lambda: 0.5) == 75
-    assert {50 < policy.delay(1) <= 100 for _ in range(100)} == {True}
+@pytest.mark.parametrize(("chance", "delay"), [(0, 100), (0.5, 95), (1, 90)])
+def test_jitter_shortens_the_delay_by_up_to_a_tenth(chance, delay):
+    with drawing(chance):
+        assert RetryPolicy(interval=100).delay(1) == delay
 
 
 class Huge:
@@ -93,14 +95,14 @@ NONSENSE = [math.inf, -math.inf, math.nan, -1, -0.1, timedelta(seconds=-1), None
 
 @pytest.mark.parametrize("asked", NONSENSE, ids=lambda value: type(value).__name__)
 def test_an_invalid_backoff_result_uses_the_default_delay_and_adds_an_error_note(asked):
-    policy = steady(interval=1, backoff=lambda attempt, error: asked)
+    policy = RetryPolicy(interval=1, backoff=lambda attempt, error: asked)
     error = ValueError()
     assert [policy.delay(1), policy.delay(3, error), policy.delay(3, error)] == [1, 4, 4]
     assert "backoff did not return" in error.__notes__[0]
 
 
 def test_a_backoff_function_that_raises_uses_the_default_delay_and_adds_an_error_note():
-    policy = steady(backoff=lambda attempt, error: 1 / 0)
+    policy = RetryPolicy(backoff=lambda attempt, error: 1 / 0)
     error = ValueError()
     assert policy.delay(2, error) == policy.delay(2) == 2
     assert "ZeroDivisionError" in error.__notes__[0]
@@ -109,7 +111,7 @@ def test_a_backoff_function_that_raises_uses_the_default_delay_and_adds_an_error
 def test_exception_notes_that_are_not_a_list_are_left_unchanged():
     error = ValueError()
     vars(error)["__notes__"] = "not a list"
-    assert steady(backoff=lambda attempt, error: None).delay(1, error) == 1
+    assert RetryPolicy(backoff=lambda attempt, error: None).delay(1, error) == 1
     assert vars(error)["__notes__"] == "not a list"
 
 
@@ -119,13 +121,13 @@ def test_exception_notes_that_are_not_a_list_are_left_unchanged():
     interval=st.floats(0, 3600),
     factor=st.one_of(st.floats(1, 1e308), st.integers(1, 10**400)),
     asked=st.one_of(st.none(), st.floats(), st.integers(), st.timedeltas(), st.text()),
-    jitter=st.floats(0, 1),
     chance=st.floats(0, 1, exclude_max=True),
 )
-def test_every_delay_is_between_zero_and_max_interval(attempt, interval, factor, asked, jitter, chance):
+def test_every_delay_is_between_zero_and_max_interval(attempt, interval, factor, asked, chance):
     for backoff in (factor, lambda attempt, error: asked):
-        policy = RetryPolicy(interval=interval, backoff=backoff, jitter=jitter)
-        delay = policy.delay(attempt, random=lambda: chance)
+        policy = RetryPolicy(interval=interval, backoff=backoff)
+        with drawing(chance):
+            delay = policy.delay(attempt)
         assert type(delay) is float
         assert 0 <= delay <= 3600
 
@@ -177,7 +179,6 @@ def test_a_retry_predicate_that_raises_prevents_the_retry_and_adds_an_error_note
             ("backoff", value, "a factor of at least 1")
             for value in (0, 0.5, -2, math.nan, None, "2", True, float)
         ),
-        *(("jitter", value, "a number from 0 to 1") for value in (-0.1, 1.1, math.nan, None, "0", True)),
         *(
             ("retry_on", value, "exception type")
             for value in (int, "ValueError", (ValueError, int), ValueError(), 5)
@@ -200,4 +201,4 @@ def test_an_interval_above_max_interval_is_refused():
 def test_a_retry_policy_is_immutable():
     with pytest.raises(dataclasses.FrozenInstanceError):
         RetryPolicy().max_attempts = 2  # type: ignore[misc]
-    assert steady(interval=timedelta(seconds=2)) == steady(interval=2.0)
+    assert RetryPolicy(interval=timedelta(seconds=2)) == RetryPolicy(interval=2.0)

@@ -39,14 +39,15 @@ def test_support_is_told_after_the_last_attempt(page, crm, mailoutbox):
     assert (crm.call_count, [mail.body for mail in mailoutbox]) == (5, [EMAIL])
 
 
-def test_the_table_has_the_real_delays():
+def test_the_table_has_the_real_delays(monkeypatch):
+    monkeypatch.setattr("django_durable.core.retry.JITTER", 0)
     text = (DOCS / "tasks/retries.md").read_text()
     rows = re.findall(r"^\| `(.+)` \| (.+) \| (\d+) (second|minute|hour)s? \|$", text, re.MULTILINE)
     assert rows
     for source, listed, total, unit in rows:
         options = {name: int(value) for name, value in re.findall(r"(\w+)=(\d+)", source)}
         policy = build_retry_policy(options)
-        delays = [policy.delay(attempt, random=lambda: 0) for attempt in range(1, options["max_attempts"])]
+        delays = [policy.delay(attempt) for attempt in range(1, options["max_attempts"])]
         assert ", ".join(f"{delay:g}" for delay in delays).startswith(listed.removesuffix("…"))
         assert round(sum(delays) / {"second": 1, "minute": 60, "hour": 3600}[unit]) == int(total)
 
