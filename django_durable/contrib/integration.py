@@ -1,8 +1,12 @@
 """The internals that the apps in `contrib/` may use. They are not public, and any release may change them."""
 
+# Everything that is imported here is exported.
+# mypy: implicit-reexport
+# ruff: noqa: F401
+
 from __future__ import annotations
 
-from django_durable.compat import call_despite_loop
+from django_durable.compat import call_despite_loop, get_running_loop
 from django_durable.conf import settings
 from django_durable.core.adapters import Dependents, PlainCall, adapters
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
@@ -55,65 +59,3 @@ from django_durable.workflows.steps.self_recording import (
     call_self_recording,
     retry_later,
 )
-
-__all__ = [
-    "HIDDEN",
-    "OUTAGE_BACKOFF",
-    "RETRIED_ERROR",
-    "Backoff",
-    "Dependents",
-    "Isolation",
-    "OwnCheckpoint",
-    "PlainCall",
-    "Prefork",
-    "Recycling",
-    "adapters",
-    "bind_request_tenants",
-    "call_despite_loop",
-    "call_on_thread",
-    "call_package_code",
-    "call_self_recording",
-    "can_fork",
-    "clock",
-    "close_spare_connections",
-    "create_task_slot",
-    "decode_call",
-    "default_locale",
-    "discard_connection",
-    "discard_if_lost",
-    "discard_unusable_transactions",
-    "encode_error",
-    "expire_set_up",
-    "fetch",
-    "fetch_outside_transaction",
-    "get_run_context",
-    "has_begun",
-    "insert_run",
-    "is_draining",
-    "is_in_transaction",
-    "is_owned",
-    "is_refused_write",
-    "is_repeated",
-    "is_task_process",
-    "is_terminated",
-    "is_transient",
-    "mark_as_begun",
-    "omitting_locale",
-    "pausing_timeouts",
-    "prefork_sources",
-    "process_pool",
-    "read_error",
-    "redact_arguments",
-    "redacted",
-    "redacts",
-    "release_if_locked_out",
-    "reset_connections",
-    "retry_later",
-    "retry_while_locked",
-    "settings",
-    "summary",
-    "task_modules",
-    "text_array",
-    "transaction",
-    "wait_for_termination",
-]

@@ -29,12 +29,11 @@ class CeleryConfig(AppConfig):
         from django_durable.contrib.celery import checks, privacy, worker
         from django_durable.contrib.celery.executing import pool, replacements
         from django_durable.contrib.celery.sending import beat
-        from django_durable.contrib.integration import adapters
 
         for app in project.list_apps():
             transport.ignore_broker_url(app)
         connect_on_app_finalize(transport.ignore_broker_url)  # for apps that are created later
-        adapters.add(privacy.adapter)
+        integration.adapters.add(privacy.adapter)
         register(checks.check_celery, "durable")
         integration.prefork_sources.append(pool.read_prefork)
         code_loaded.connect(worker.load_project)

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Callable
 from functools import partial, wraps
 from typing import ParamSpec, TypeVar
 
-from django_durable.contrib.integration import call_on_thread, call_package_code
-
-__all__ = ["allow_on_event_loop", "call_on_thread", "is_on_event_loop"]
+from django_durable.contrib.integration import call_on_thread, call_package_code, get_running_loop
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -26,12 +23,4 @@ def allow_on_event_loop(function: Callable[P, R]) -> Callable[P, R]:
 
 
 def _call_off_event_loop(function: Callable[[], R]) -> R:
-    return call_on_thread(function) if is_on_event_loop() else function()
-
-
-def is_on_event_loop() -> bool:
-    try:
-        asyncio.get_running_loop()
-    except RuntimeError:
-        return False
-    return True
+    return call_on_thread(function) if get_running_loop() else function()

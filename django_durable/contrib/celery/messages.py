@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from base64 import b64decode, b64encode
+from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
@@ -141,6 +142,17 @@ class Message:
             "hostname": default_nodename(gethostname()),
             "delivery_info": properties["delivery_info"] | delivery,
         }
+
+
+def walk_signatures(value: Any) -> Iterator[dict[str, Any]]:
+    """Yield each Celery signature in `value`, including chains, groups and chords, and those inside them."""
+    if isinstance(value, list | tuple):
+        for each in value:
+            yield from walk_signatures(each)
+    elif isinstance(value, dict):
+        yield value
+        if value.get("subtask_type"):
+            yield from walk_signatures([value["kwargs"].get(part) for part in ("tasks", "header", "body")])
 
 
 def clamp_priority(priority: int) -> int:

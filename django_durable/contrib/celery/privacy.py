@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from functools import cache
 from inspect import Parameter, signature
 from typing import Any
@@ -14,7 +14,7 @@ from celery.backends.base import DisabledBackend
 from django_durable.contrib import integration
 from django_durable.contrib.celery.executing import attempts, limits, outcomes, revocations
 from django_durable.contrib.celery.executing.runs import report_ending, run_task
-from django_durable.contrib.celery.messages import DESCRIPTIONS, Message
+from django_durable.contrib.celery.messages import DESCRIPTIONS, Message, walk_signatures
 from django_durable.contrib.celery.models import ChordMember, get_rows
 from django_durable.contrib.celery.project import get_app
 from django_durable.contrib.integration import Dependents, PlainCall
@@ -94,7 +94,8 @@ class CeleryAdapter:
         canvas = message.envelope.get("canvas") or message.build_request()
         runs = WorkflowStatus.objects.using(run._state.db).exclude(attributes={}).values_list("pk", flat=True)
         successors = set(runs.filter(attributes__contains={"task_id": message.id}))
-        if names := set(_iter_task_names([canvas.get(part) for part in ("chain", "callbacks", "errbacks")])):
+        following = [canvas.get(part) for part in ("chain", "callbacks", "errbacks")]
+        if names := {each["task"] for each in walk_signatures(following)}:
             linked = runs.filter(name__in=names, created_at__gte=run.created_at)
             successors.update(linked.filter(attributes__sent_by__startswith=f"{run.pk}-"))
         chords = [canvas.get("chord"), *(each["options"].get("chord") for each in canvas.get("chain") or ())]
@@ -167,13 +168,3 @@ def _name_signatures(value: Any) -> Any:
         case list():
             return list(map(_name_signatures, value))
     return value
-
-
-def _iter_task_names(value: Any) -> Iterator[str]:
-    if isinstance(value, list | tuple):
-        for each in value:
-            yield from _iter_task_names(each)
-    elif isinstance(value, dict):
-        yield value["task"]
-        if value.get("subtask_type"):
-            yield from _iter_task_names([value["kwargs"].get(part) for part in ("tasks", "header", "body")])

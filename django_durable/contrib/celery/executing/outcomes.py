@@ -28,7 +28,7 @@ from celery.utils.saferepr import saferepr
 from django.db import Error
 
 from django_durable.contrib import integration
-from django_durable.contrib.celery.blocking import allow_on_event_loop, is_on_event_loop
+from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.context import (
     Attempt,
     AttemptRecord,
@@ -40,6 +40,7 @@ from django_durable.contrib.celery.context import (
 from django_durable.contrib.celery.executing.redelivery import refuses_repeats
 from django_durable.contrib.celery.models import Result, get_results_alias, get_rows
 from django_durable.contrib.celery.results.backend import Backend, reporting_state
+from django_durable.contrib.integration import get_running_loop
 from django_durable.exceptions import Superseded
 
 UNREPORTED = "unreported-"  # a key prefix, followed by the run's id. The value is the attempt's key.
@@ -221,7 +222,7 @@ class TaskBackend(Proxy):  # type: ignore[misc]
 
 def _can_use_connection(attempt: Attempt) -> bool:
     """Return whether the caller's own connection can store a state so that it is visible at once."""
-    return integration.call_package_code(lambda: not (is_on_event_loop() or attempt.has_opened_transaction))
+    return integration.call_package_code(lambda: not (get_running_loop() or attempt.has_opened_transaction))
 
 
 def _find_attempt(request: Any) -> Attempt | None:

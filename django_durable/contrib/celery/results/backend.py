@@ -21,7 +21,7 @@ from kombu.utils.encoding import bytes_to_str, ensure_bytes
 
 from django_durable.contrib import integration
 from django_durable.contrib.celery import project
-from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
+from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.context import (
     current_attempt,
     is_interruption,
@@ -79,7 +79,7 @@ def _commit_at_once(write: Callable[[], object], statement: str, params: dict[st
 
 
 def _read_on_thread(results: Iterator[Any]) -> Iterator[Any]:
-    return iter(partial(call_on_thread, partial(next, results, None)), None)
+    return iter(partial(integration.call_on_thread, partial(next, results, None)), None)
 
 
 class Backend(KeyValueStoreBackend):  # type: ignore[misc]
@@ -172,7 +172,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         is_hidden = self._prepare_wait([task_id], timeout)
         with waits.ResultWait(timeout, on_interval) as wait:
             poll = partial(super().wait_for, task_id, None, 0, no_ack, wait.pause)
-            meta = call_on_thread(poll) if is_hidden else poll()
+            meta = integration.call_on_thread(poll) if is_hidden else poll()
         if meta["status"] != states.SUCCESS and on_interval is not None:
             on_interval()  # This raises the error of a failed parent, however early that has failed.
         return meta

@@ -71,9 +71,8 @@ class ResultWait:
         self._on_interval = on_interval
         self._is_in_transaction = has_atomic_block()
         self._slot = integration.create_task_slot()
-        self._blocked_runs = (
-            0  # how many of the worker's runs have released their slots; 0 unless this one has
-        )
+        # How many of the worker's runs have released their slots. It is 0 unless this one has.
+        self._blocked_runs = 0
 
     def __enter__(self) -> Self:
         return self

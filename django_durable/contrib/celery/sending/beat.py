@@ -153,10 +153,8 @@ def _send_entry(name: str) -> str | None:
     entry = ScheduleEntry(**{**list_entries(app)[name], "name": name, "app": app})
     if isinstance(entry.schedule, schedules.crontab) and not _is_crontab_due(entry):
         return None
-    headers = {
-        **(entry.options.get("headers") or {}),
-        "celery_beat_task": True,
-    }  # a copy, for Sentry to change
+    # The headers are copied, because Sentry changes them.
+    headers = {**(entry.options.get("headers") or {}), "celery_beat_task": True}
     entry.options = {**entry.options, "headers": headers}
     return _Sender(app, lazy=True).send(entry)
 
