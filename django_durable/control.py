@@ -64,8 +64,7 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 
         control.cancel("order-42", reason="The customer withdrew the order.")
     """
-    changed: list[str] = calls.cancel(get_addresses(ids), reason=reason, cascade=cascade)
-    return changed
+    return calls.cancel(get_addresses(ids), reason=reason, cascade=cascade)
 
 
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
@@ -106,14 +105,7 @@ def fork(
     """
     if new_id is not None and len(ids := to_list("run id", ids)) != 1:
         raise InvalidOption("new_id can only be used to fork a single run")
-    return _change(
-        "fork",
-        ids,
-        commands.fork,
-        from_step=from_step,
-        new_id=new_id,
-        app_version=app_version,
-    )
+    return _change("fork", ids, commands.fork, from_step=from_step, new_id=new_id, app_version=app_version)
 
 
 def delete(ids: Runs) -> list[str]:
@@ -244,20 +236,12 @@ def pause(queues: str | Iterable[str]) -> int:
 
         control.pause("default")
     """
-    names = _check_queue_names(queues)
-    changed: int = calls.change_setting(
-        "pause", names, lambda: sum(rows.pause() for rows in _get_queues(names))
-    )
-    return changed
+    return _change_queues("pause", queues, QueueQuerySet.pause)
 
 
 def unpause(queues: str | Iterable[str]) -> int:
     """Unpause queues, and return how many of them were paused. Unknown names are handled as in `pause()`."""
-    names = _check_queue_names(queues)
-    changed: int = calls.change_setting(
-        "unpause", names, lambda: sum(rows.unpause() for rows in _get_queues(names))
-    )
-    return changed
+    return _change_queues("unpause", queues, QueueQuerySet.unpause)
 
 
 def pause_workflows(names: str | Iterable[str]) -> int:
@@ -290,8 +274,8 @@ def set_latest_version(name: str) -> None:
     This raises `AppVersion.DoesNotExist` if the version is not registered.
     """
     version = check_identifier("app version", name)
-    promoted: Any = calls.change_setting("set_latest_version", version, lambda: set_latest(version))
-    return promoted  # None, or an awaitable for the async variant
+    # The result is None, or an awaitable for the async variant.
+    return calls.change_setting("set_latest_version", version, lambda: set_latest(version))
 
 
 def replay(workflow_id: AnyRun) -> Replay:
@@ -343,13 +327,11 @@ def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
     """
     check_outside_workflow(f"control.{call}")
     using = alias or routing.current()
-    found: T = perform(call, lambda: at_once(lambda: read(using)))
-    return found
+    return perform(call, lambda: at_once(lambda: read(using)))
 
 
 def _change(verb: str, ids: Runs, command: Callable[..., commands.Changes], **options: Any) -> list[str]:
-    changed: list[str] = calls.change_runs(verb, get_addresses(ids), command, **options)
-    return changed
+    return calls.change_runs(verb, get_addresses(ids), command, **options)
 
 
 def _change_pauses(verb: str, given: str | Iterable[str], change: Callable[[str, str], bool]) -> int:
@@ -363,12 +345,12 @@ def _change_pauses(verb: str, given: str | Iterable[str], change: Callable[[str,
             count += any(changes)
         return count
 
-    changed: int = calls.change_setting(verb, names, change_all)
-    return changed
+    return calls.change_setting(verb, names, change_all)
 
 
-def _check_queue_names(queues: str | Iterable[str]) -> list[str]:
-    return [check_identifier("queue name", name) for name in to_list("queue name", queues)]
+def _change_queues(verb: str, given: str | Iterable[str], change: Callable[[QueueQuerySet], int]) -> int:
+    names = [check_identifier("queue name", name) for name in to_list("queue name", given)]
+    return calls.change_setting(verb, names, lambda: sum(map(change, _get_queues(names))))
 
 
 def _get_queues(names: list[str]) -> list[QueueQuerySet]:

@@ -55,14 +55,12 @@ def answer(token: str, payload: object) -> None:
 
     Only the first reply for a token counts.
     """
-    run, topic = _parse_token(token)
-    send(run, {"payload": to_jsonable_python(payload)}, topic, idempotency_key=topic)
+    _reply(send, token, {"payload": to_jsonable_python(payload)})
 
 
 async def aanswer(token: str, payload: object) -> None:
     """Send `payload` to the agent that is waiting on `token`. This is the async version of `answer()`."""
-    run, topic = _parse_token(token)
-    await asend(run, {"payload": to_jsonable_python(payload)}, topic, idempotency_key=topic)
+    await _reply(asend, token, {"payload": to_jsonable_python(payload)})
 
 
 def decline(token: str, reason: str) -> None:
@@ -70,18 +68,16 @@ def decline(token: str, reason: str) -> None:
 
     The wait raises ExternalEventError with `reason` as its message.
     """
-    run, topic = _parse_token(token)
-    send(run, {"error": reason}, topic, idempotency_key=topic)
+    _reply(send, token, {"error": reason})
 
 
 async def adecline(token: str, reason: str) -> None:
     """End an agent's wait on `token` without an answer. This is the async version of `decline()`."""
-    run, topic = _parse_token(token)
-    await asend(run, {"error": reason}, topic, idempotency_key=topic)
+    await _reply(asend, token, {"error": reason})
 
 
-def _parse_token(token: str) -> tuple[str, str]:
+def _reply(sender: Callable[..., Any], token: str, message: dict[str, Any]) -> Any:
     run, _, topic = token.rpartition("/")
     if not run or not topic.startswith(TOPIC):
         raise UserError("This token was not issued by an agent run.")
-    return run, topic
+    return sender(run, message, topic, idempotency_key=topic)

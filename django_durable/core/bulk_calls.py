@@ -16,18 +16,17 @@ Calls = Iterable[tuple[tuple[Any, ...], dict[str, Any]]]
 
 def parse_calls(calls: Calls) -> list[tuple[tuple[Any, ...], dict[str, Any]]]:
     """Return the calls as a list of (args, kwargs), or raise InvalidOption if one is not such a pair."""
-    return [_parse_call(number, call) for number, call in enumerate(calls)]
-
-
-def _parse_call(number: int, call: Any) -> tuple[tuple[Any, ...], dict[str, Any]]:
-    try:
-        args, kwargs = call
-        return tuple(args), dict(kwargs)
-    except (TypeError, ValueError):
-        raise InvalidOption(
-            f"enqueue_many() expected a pair of args and kwargs, such as ((1,), {{}}), for call {number}, "
-            f"got {quoted(call)}"
-        ) from None
+    parsed = []
+    for number, call in enumerate(calls):
+        try:
+            args, kwargs = call
+            parsed.append((tuple(args), dict(kwargs)))
+        except (TypeError, ValueError):
+            raise InvalidOption(
+                f"enqueue_many() expected a pair of args and kwargs, such as ((1,), {{}}), for call "
+                f"{number}, got {quoted(call)}"
+            ) from None
+    return parsed
 
 
 def map_calls(function: Callable[[T], R], calls: Iterable[T]) -> list[R]:

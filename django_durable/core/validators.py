@@ -43,11 +43,9 @@ def invalid(name: str, expected: str, value: object) -> InvalidOption:
 
 def is_number(value: object) -> TypeGuard[float]:
     """Return whether the value is an int or a finite float. A bool is not a number."""
-    return (
-        math.isfinite(value)
-        if isinstance(value, float)
-        else isinstance(value, int) and type(value) is not bool
-    )
+    if isinstance(value, float):
+        return math.isfinite(value)
+    return isinstance(value, int) and type(value) is not bool
 
 
 def check_integer(name: str, value: object, minimum: int = 1, maximum: int = LARGEST_INTEGER) -> int:

@@ -19,9 +19,7 @@ from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
 
-OPTIONS = tuple(
-    name for name in list_options(CreatedVia.SCHEDULE) if name != "queue"
-)  # That has its own column.
+OPTIONS = tuple(name for name in list_options(CreatedVia.SCHEDULE) if name != "queue")  # It has a column.
 
 
 class Schedule(Settable):

@@ -156,17 +156,10 @@ def _mark_loaded_run(instance: WorkflowStatus, raw: bool, **_: Any) -> None:
 
 
 def _on_run_saved(raw: bool, using: str, **_: Any) -> None:
-    """Call `adopt_loaded_runs()` on commit if the run was loaded from a fixture (`raw`)."""
-    connection = transaction.get_connection(using)
-    if raw and not any(isinstance(hook, _AdoptOnCommit) for hook in compat.list_commit_hooks(connection)):
-        transaction.on_commit(_AdoptOnCommit(adopt_loaded_runs, using), using=using)
-
-
-class _AdoptOnCommit(partial[None]):
-    """The on_commit() callback that calls `adopt_loaded_runs()` after a fixture has loaded runs.
-
-    It has its own class so that it can be recognized, and registered only once per transaction.
-    """
+    """Call `adopt_loaded_runs()` once on commit if runs were loaded from a fixture (`raw`)."""
+    hooks = compat.list_commit_hooks(connections[using])
+    if raw and not any(getattr(hook, "func", None) is adopt_loaded_runs for hook in hooks):
+        transaction.on_commit(partial(adopt_loaded_runs, using), using=using)
 
 
 def adopt_loaded_runs(using: str) -> None:

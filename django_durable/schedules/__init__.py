@@ -15,17 +15,7 @@ if TYPE_CHECKING:
     from django_durable.schedules.management import backfill, delete, next_times, pause, resume, run_now
     from django_durable.schedules.management import set_schedule as set
 
-__all__ = [
-    "backfill",
-    "delete",
-    "next_times",
-    "occurrence",
-    "pause",
-    "resume",
-    "run_now",
-    "schedule",
-    "set",
-]
+__all__ = ["backfill", "delete", "next_times", "occurrence", "pause", "resume", "run_now", "schedule", "set"]
 
 
 def __getattr__(name: str) -> Any:
