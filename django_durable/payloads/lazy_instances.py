@@ -183,7 +183,7 @@ class Reference(Lazy):
             return getattr(self._load(), name)
         attribute = getattr_static(model, name, empty)
         if attribute is empty:
-            raise AttributeError(f"{self!r} has no attribute {name!r} in a workflow function")
+            raise AttributeError(f"{self!r} is only a key here. Let a step return its attribute {name!r}.")
         if isinstance(attribute, CACHED_PROPERTIES):
             return attribute.func(self)  # A cached value would reach the steps.
         return attribute.__get__(self, model) if hasattr(type(attribute), "__get__") else attribute
@@ -199,7 +199,12 @@ class Reference(Lazy):
             self._find_own().__dict__["_extra_attribute"] = name
 
     def __str__(self) -> str:
-        return self._model.__str__(self) if self._find_seal() else str(self._load())
+        if not self._find_seal():
+            return str(self._load())
+        try:
+            return self._model.__str__(self)
+        except ReferenceLost:  # Only a log line gets as far as the row.
+            return repr(self)
 
     def __repr__(self) -> str:
         instance = self._wrapped

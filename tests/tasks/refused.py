@@ -45,6 +45,7 @@ CALLS = {
     "uuid4": lambda: durable.uuid4(),
     "in_batches": lambda: durable.in_batches(Ledger.objects.all(), note),
     "continue_as_new": lambda: durable.continue_as_new(),
+    "sleep in a step": lambda: wrap.call(lambda: durable.sleep(0)),
     "child": lambda: echo(1),
     "result": lambda: control.handle(UNFINISHED).result(),
     "gather": lambda: durable.gather(UNFINISHED),

@@ -40,12 +40,16 @@ class Baseline:
         changed = [name for name, value in self._values.items() if current.get(name, value) != value]
         return changed if set(changed).isdisjoint(list_key_names(type(instance))) else []
 
-    def list_unsaved(self, instance: Model) -> list[str]:
+    def list_unsaved(self, instance: Model, *, has_updated: bool) -> list[str]:
         """Return the changed fields whose columns still have the old values.
 
-        The others have been refreshed, or saved in some other way, such as by `update()`.
+        The others have been refreshed, or saved in some other way, such as by `update()`. If the code
+        `has_updated` any rows, an expression such as `F("points") + 0` may have been saved too.
         """
-        if not (changed := self.list_changed(instance)):
+        changed = self.list_changed(instance)
+        if has_updated:
+            changed = [name for name in changed if not hasattr(vars(instance)[name], "resolve_expression")]
+        if not changed:
             return []
         [row] = self.fetch([instance])
         stored = {} if row is None else _read_fields(row)

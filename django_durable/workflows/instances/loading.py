@@ -20,12 +20,10 @@ class RowLoader:
     view. Reading the key sends no query, so the row is fetched just before the write.
     """
 
+    has_updated = False  # whether the code has sent any UPDATE
+
     def __init__(self) -> None:
         self._by_table: dict[str, WeakValueDictionary[int, Reference]] = {}  # those whose keys were read
-
-    @property
-    def has_read_keys(self) -> bool:
-        return bool(self._by_table)
 
     def get_tenants(self) -> tenants.Tenants | None:
         active = tenants.get_active()
@@ -38,7 +36,9 @@ class RowLoader:
 
     def load_before(self, sql: str) -> None:
         """Fetch the rows that this statement may be about to change."""
-        if sql.lstrip()[:6].upper() != "SELECT":
+        verb = sql.lstrip()[:6].upper()
+        self.has_updated |= verb == "UPDATE"
+        if verb != "SELECT":
             for table in [each for each in self._by_table.copy() if each in sql]:
                 load_rows(self._by_table.pop(table, WeakValueDictionary()).values())
 

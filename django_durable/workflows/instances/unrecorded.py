@@ -5,7 +5,6 @@ Such a step shares its instances with its caller, like any function.
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
@@ -15,6 +14,7 @@ from django.db.models import Model
 from django_durable import compat
 from django_durable.payloads.lazy_instances import Reference
 from django_durable.payloads.model_rows import list_key_names
+from django_durable.workflows.instances.containers import Containers
 from django_durable.workflows.instances.search import find_instances, list_loaded
 
 
@@ -36,21 +36,15 @@ def undoing_failure(values: Sequence[Any]) -> Iterator[None]:
 
 def remember(instance: Model) -> Callable[[], None]:
     """Return a function that undoes all changes to an instance, other than the key of an insert."""
-    before, related = _copy_containers(vars(instance)), {**instance._state.fields_cache}
+    attributes, related = Containers([vars(instance)]), {**instance._state.fields_cache}
     was_new = instance._state.adding
 
     def restore() -> None:
         key = {name: vars(instance).get(name) for name in list_key_names(type(instance)) if was_new}
-        vars(instance).clear()
-        vars(instance).update(before | key)
+        attributes.restore()
+        vars(instance).update(key)
         instance._state.fields_cache.clear()
         instance._state.fields_cache.update(related)
         instance._state.adding &= was_new
 
     return restore
-
-
-def _copy_containers(value: Any, depth: int = 20) -> Any:
-    if type(value) in (dict, defaultdict) and depth:
-        return value | {key: _copy_containers(item, depth - 1) for key, item in value.items()}
-    return [_copy_containers(item, depth - 1) for item in value] if type(value) is list and depth else value

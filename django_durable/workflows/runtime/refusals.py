@@ -9,7 +9,7 @@ import inspect
 import threading
 from collections.abc import Coroutine
 from types import CodeType, FrameType
-from typing import Any, TypeVar
+from typing import Any, NoReturn, TypeVar
 from weakref import ref
 
 from django_durable import compat
@@ -85,7 +85,8 @@ def required(call: str) -> WorkflowContext:
     """Return the context of the current workflow function, which `call` needs, or raise an error."""
     if (context := current_workflow()) is not None:
         return context
-    check_not_in_task(f"called {call}")
+    if (context := enclosing_workflow()) is not None and context.is_task:  # It may have used step.call().
+        _refuse_task(context, f"called {call}")
     step = step_here.get()
     instead = f"step {step.name!r} calls it: do that between two steps instead" if step else ""
     raise OutsideWorkflow(call, instead=instead)
@@ -94,8 +95,12 @@ def required(call: str) -> WorkflowContext:
 def check_not_in_task(action: str, advice: str = "") -> None:
     """Raise NeedsWorkflow if the caller is a task. `action` says what it has done."""
     if (context := current_task_run()) is not None:
-        caller = f"task {context.run.name!r}"
-        raise refuse(context, NeedsWorkflow(caller, action, find_current_line(), NOT_IN_TASK + advice))
+        _refuse_task(context, action, advice)
+
+
+def _refuse_task(context: WorkflowContext, action: str, advice: str = "") -> NoReturn:
+    caller = f"task {context.run.name!r}"
+    raise refuse(context, NeedsWorkflow(caller, action, find_current_line(), NOT_IN_TASK + advice))
 
 
 def check_unrecorded_step(step: StepDeclaration, call: Call, *, may_repeat: bool) -> None:

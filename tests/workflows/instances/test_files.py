@@ -73,5 +73,5 @@ def test_the_next_step_reads_a_file_that_has_been_saved(documents, read):
     ids=["new name", "old name"],
 )
 def test_a_new_file_is_an_unsaved_change(documents, change):
-    with pytest.raises(UnsavedChanges, match="changed file"):
+    with pytest.raises(UnsavedChanges, match=r"changed \S+\.file "):
         start(lambda row: step(name="change")(change)(row), documents.get()).result()

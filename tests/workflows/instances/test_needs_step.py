@@ -127,6 +127,15 @@ def test_a_log_line_can_show_an_instance(call, caplog):
     assert "balance=0" in caplog.text
 
 
+def test_a_log_line_shows_the_key_of_a_deleted_row(account, caplog):
+    def body(row):
+        perform(None, "Account.objects.all().delete()")
+        logger.warning("%s", row)
+
+    start(body, account).result()
+    assert f"<testapp.Account {account.pk}>" in caplog.text
+
+
 def test_a_deep_copy_of_a_container_keeps_the_instance(call):
     assert call(lambda row: copy.deepcopy([row]) == [row])
 

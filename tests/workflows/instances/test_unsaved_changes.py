@@ -13,7 +13,7 @@ from django.db.models.query_utils import DeferredAttribute
 from django.db.models.signals import post_save
 from django.forms import modelform_factory
 
-from django_durable import Status, control, step, workflow
+from django_durable import Status, control, gather, step, workflow
 from django_durable.exceptions import UnsavedChanges
 from django_durable.testing import advance, drain
 from tests.testapp.models import Account, Owner
@@ -34,15 +34,21 @@ pytestmark = pytest.mark.django_db
 @pytest.mark.parametrize(
     ("statement", "told"),
     [
-        ("account.name = 'new'", "name of a testapp.Account"),
-        ("account.notes.append(1)", "notes of a testapp.Account"),
-        ("account.owner_id += 1", "owner_id of a testapp.Account"),
-        ("account.owner.visits = 1; account.save()", "visits of a testapp.Owner"),
-        ("account.save(); account.visits = account.balance = 1", "balance, visits of"),
-        ("account.name = 'new'; account.save(update_fields=['balance'])", "name of"),
-        ("account.name = 'new'; Account.objects.get().save()", "name of"),
-        ("account.name = 'new'; Account.objects.exclude(pk=account.pk).update(name='new')", "name of"),
-        ("account.balance = F('balance') + 1", "balance of"),
+        ("account.name = 'new'", "testapp.Account.name"),
+        ("account.notes.append(1)", "testapp.Account.notes"),
+        ("account.owner_id += 1", "testapp.Account.owner_id"),
+        ("account.owner.visits = 1; account.save()", "testapp.Owner.visits"),
+        (
+            "account.save(); account.visits = account.balance = 1",
+            "testapp.Account.balance, testapp.Account.visits",
+        ),
+        ("account.name = 'new'; account.save(update_fields=['balance'])", "testapp.Account.name"),
+        ("account.name = 'new'; Account.objects.get().save()", "testapp.Account.name"),
+        (
+            "account.name = 'new'; Account.objects.exclude(pk=account.pk).update(name='new')",
+            "testapp.Account.name",
+        ),
+        ("account.balance = F('balance') + 1", "testapp.Account.balance"),
     ],
 )
 def test_an_unsaved_change_is_refused_before_the_next_step(execute, statement, told):
@@ -61,6 +67,8 @@ def test_an_unsaved_change_is_refused_before_the_next_step(execute, statement, t
         "account.name = 'new'; account.refresh_from_db()",
         "account.name = 'new'; account.name = ''",
         "copy.copy(account).name = 'new'",
+        "copy.deepcopy(account).notes.append(1)",
+        "account.balance = F('balance') + 0; Account.objects.bulk_update([account], ['balance'])",
         "account.flag = True",
         "account.name = 'new'; account.delete()",
         "account.owner = type(account.owner).objects.create(); account.save(update_fields=['owner'])",
@@ -251,3 +259,27 @@ class TestMirroredValues:
             return results, task.cancelled()
 
         assert execute(body) == (["receipt"], True)
+
+
+@pytest.mark.parametrize("is_collected", [False, True])
+def test_a_parents_retry_does_not_repeat_the_refused_step_of_its_child(account, is_collected):
+    attempts = []
+
+    @step
+    def rename(account):
+        attempts.append(account.name)
+        account.name = "new"
+
+    @workflow
+    def child(account):
+        rename(account)
+
+    @workflow(max_attempts=3)
+    def parent(account):
+        with suppress(UnsavedChanges):
+            gather(child.enqueue(account), return_exceptions=True) if is_collected else child(account)
+        raise RuntimeError("A child has failed")
+
+    run = parent.enqueue(account)
+    advance(600)
+    assert (run.status, len(attempts)) == (Status.ERROR, 1)

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+
 import psycopg
 import pytest
 from django.db import DatabaseError, OperationalError, connection, transaction
 
-from django_durable import Status, set_event, step, workflow, workflow_id
+from django_durable import Status, set_event, step, step_context, workflow, workflow_id
 from django_durable.database import retry
 from django_durable.exceptions import InsideTransaction, NotSerializable, StepRetriesExhausted
 from django_durable.models import StepOutput
@@ -324,3 +326,24 @@ def test_an_operational_error_raised_by_user_code_is_an_ordinary_failure(drain):
     assert tries == [1]
     with pytest.raises(OperationalError, match="payment service"):
         run.result()
+
+
+@dataclass
+class Batch:
+    names: list[str]
+
+
+@pytest.mark.parametrize("wrap", [list, Batch, lambda names: {"names": names}])
+def test_a_retry_gets_back_the_items_that_the_failed_attempt_has_taken(drain, wrap):
+    @step(atomic=True, max_attempts=2, interval=0)
+    def create(given):
+        names = given["names"] if isinstance(given, dict) else getattr(given, "names", given)
+        while names:
+            write(names.pop())
+            if len(names) == 1 and step_context().attempt == 1:
+                raise ConnectionError
+
+    run = workflow(name="atomic.create")(lambda: create(wrap(["a", "b", "c"]))).enqueue()
+    drain()
+    assert run.status == Status.SUCCESS
+    assert sorted(Ledger.objects.values_list("step", flat=True)) == ["a", "b", "c"]
