@@ -11,7 +11,7 @@ import logging
 import random
 import time
 from collections.abc import Callable, Iterable, Sequence
-from typing import NamedTuple, TypeVar
+from typing import Generic, NamedTuple, TypeVar
 
 from django.db import Error, connections
 
@@ -62,6 +62,7 @@ COMMIT_MARGIN = 1.0
 DEFAULT_RANK = '[{"rank": 0}]'
 LASTING_ERRORS = frozenset({ErrorKind.BAD_STATEMENT, ErrorKind.BAD_VALUE})
 
+C = TypeVar("C")  # the cursors of one queue
 T = TypeVar("T")
 
 logger = logging.getLogger("django_durable.worker")
@@ -79,12 +80,13 @@ class Snapshot(NamedTuple):
         return cls(int(xmax), tuple(int(xid) for xid in running.split(",") if xid))
 
 
-class CursorSwitch:
+class CursorSwitch(Generic[C]):
     """Decides for each queue whether reads start at its front or at a saved position (a cursor)."""
 
     def __init__(self, using: str) -> None:
         self.using = using
         self.paused: tuple[str, ...] = ()  # the workflows whose runs the cursors may have passed
+        self._cursors: dict[str, C] = {}
         self._needed_for_pause: set[str] = set()
         self._needed_until: dict[str, float] = {}
         self._off_until: dict[str, float] = {}
@@ -92,7 +94,10 @@ class CursorSwitch:
 
     def forget(self, queue: str | None = None) -> None:
         """Forget the read positions of this queue, or of all queues, so that reads start at the front."""
-        raise NotImplementedError
+        if queue is None:
+            self._cursors.clear()
+        else:
+            self._cursors.pop(queue, None)
 
     def reset(self, paused: tuple[str, ...]) -> None:
         """Discard all cursors after a change in which runs the worker may start, such as an unpause."""
@@ -156,22 +161,16 @@ class CursorSwitch:
         self.forget(queue)
 
 
-class TimerCursors(CursorSwitch):
+class TimerCursors(CursorSwitch[float]):
     """Narrows the time range that queries for due timers scan, so that they skip dead index entries."""
+
+    # The cursors are monotonic times, by queue name or kind of timer, such as "deadline". They are sent as
+    # seconds from now, so that they don't depend on the server's clock.
 
     def __init__(self, using: str) -> None:
         super().__init__(using)
-        # The keys are queue names or kinds of timers, such as "deadline". The times are sent as seconds from
-        # now, so that they don't depend on the server's clock.
-        self._cursors: dict[str, float] = {}  # monotonic times
         self._read_at = 0.0
         self._full_pass_at = 0.0
-
-    def forget(self, queue: str | None = None) -> None:
-        if queue is None:
-            self._cursors.clear()
-        else:
-            self._cursors.pop(queue, None)
 
     def begin_read(self, queues: Iterable[str]) -> float | None:
         """Prepare to query these queues' timers. Return the seconds to look ahead, or None for no limit."""
@@ -230,7 +229,7 @@ class WakeCursors(TimerCursors):
             self._by_rank[queue] = by_rank
 
 
-class Cursors(CursorSwitch):
+class Cursors(CursorSwitch[QueueCursors]):
     """Remembers where one worker's claims should start reading each queue, so that they skip dead rows."""
 
     def __init__(self, using: str) -> None:
@@ -239,7 +238,6 @@ class Cursors(CursorSwitch):
         # because it is scanned in full after this snapshot.
         self._seen = Snapshot(0, ())
         self._since = ""  # a marker that changes whenever the server may have lost committed transactions
-        self._cursors: dict[str, QueueCursors] = {}
         self._rivals: dict[str, Rivals] = {}
         self._empty_until: dict[str, float] = {}
         self._due: dict[str, float] = {}
@@ -296,7 +294,7 @@ class Cursors(CursorSwitch):
             for queue in self._rivals.keys() & self._cursors.keys():
                 self._rivals[queue].move_back(arrival)
             if arrival.queue in self._cursors:
-                self._cursors[arrival.queue].move_back([arrival])
+                self._cursors[arrival.queue].move_back(arrival)
         self._polled_at = dict.fromkeys(self._cursors, time.monotonic())
 
     def expire_poll(self, queue: str) -> None:
@@ -339,10 +337,7 @@ class Cursors(CursorSwitch):
         return self._rivals[queue]
 
     def forget(self, queue: str | None = None) -> None:
-        if queue is None:
-            self._cursors.clear()
-        else:
-            self._cursors.pop(queue, None)
+        super().forget(queue)
         if not self._cursors:  # The arrival polls stop, so nothing would notice new runs in an empty queue.
             self._empty_until.clear()
 

@@ -28,8 +28,7 @@ starts at the lowest number that may still be in use, and so skips the dead inde
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Sequence
-from collections.abc import Set as AbstractSet
+from collections.abc import Collection, Sequence, Set
 
 from django.db import connections
 
@@ -94,17 +93,15 @@ MAX_BUCKETS = 20_000
 class OldestInFlight:
     """Caches how far back to look when counting the runs in progress of each queue and limit key."""
 
-    __slots__ = ("_in_progress", "_oldest", "_over", "last")
-
     def __init__(self) -> None:
         # For each queue and limit key, a claim number (`claim_seq`) below which no run is in progress.
         self._oldest: dict[str, int] = {}
         self._over = 0
         # Once the transactions in `_in_progress` have ended, all claims up to this number have ended too.
         self.last = 0
-        self._in_progress: AbstractSet[str] = frozenset()
+        self._in_progress: Set[str] = frozenset()
 
-    def record_poll(self, last: int, in_progress: AbstractSet[str]) -> None:
+    def record_poll(self, last: int, in_progress: Set[str]) -> None:
         """Note which claims may be uncommitted, so that later counts of runs in progress don't skip them."""
         # `in_progress` has the ids of the open transactions that have drawn claim numbers. Until they end,
         # they may still commit runs with numbers up to `last`, the sequence's latest value.

@@ -127,16 +127,14 @@ class LeftOut(NamedTuple):
 class ReadProgress:
     """Tracks how far one claim has read its queue, and which runs its reads skip."""
 
-    __slots__ = ("_positions", "cursor", "full", "left_out", "passes", "unread")
-
     def __init__(self) -> None:
         self.cursor = HEAD
         self.full = LeftOut({}, {}, {})  # skipped because they were already at their limits
         self.left_out = LeftOut({}, {}, {})  # skipped because none of their unread runs would be chosen now
         self.passes = 1
-        # Where each group's unread rows start. None until the directory is complete.
+        # Where each group's unread rows start. None until the directory is known.
         self.unread: dict[str, Position] | None = None
-        self._positions: dict[str, Position] = {}
+        self._positions: Mapping[str, Position] = {}
 
     @property
     def exclusions(self) -> Exclusions:
@@ -192,20 +190,20 @@ class ReadProgress:
         self.passes += 1
         for kind, lifted in enumerate(names.by_kind):
             positions = {name: self.left_out.by_kind[kind].pop(name) for name in lifted}
-            if positions and self.unread is None:
-                self._pull_back_windows(kind, min(positions.values()))
-            elif positions and self.unread is not None:
+            if self.unread is not None:
                 self._pull_back_groups(self.unread, positions)
+            elif positions:
+                self._pull_back_windows(kind, min(positions.values()))
 
-    def add_directory(self, positions: Mapping[str, Position], complete: bool) -> None:
-        self._positions.update(positions)
-        if complete and self.unread is None:
-            self.unread = self._starts()
-            for left_out in (self.full, self.left_out):
-                left_out.partitions.clear()
-                left_out.groups.clear()
-            self.cursor = END
-            self._pull_back_full(min(self.unread.values(), default=END))
+    def add_directory(self, positions: Mapping[str, Position]) -> None:
+        self._positions = positions
+        self.unread = self._starts()
+        for left_out in (self.full, self.left_out):
+            left_out.partitions.clear()
+            left_out.groups.clear()
+        self.cursor = END
+        # The limit keys that are skipped for being full may have unread runs in any group.
+        _pull_back(self.full.keys, min(self.unread.values(), default=END))
 
     def _starts(self) -> dict[str, Position]:
         groups = self.left_out.groups
@@ -240,11 +238,7 @@ class ReadProgress:
             for group, start in unread.items():
                 if get_group_limit_key(group) == key or get_group_partition(group) is not None:
                     unread[group] = max(min(start, position), _before(self._positions[group]))
-            self._pull_back_full(position)
-
-    def _pull_back_full(self, position: Position) -> None:
-        """Note that the limit keys skipped for being full may have unread runs as early as `position`."""
-        _pull_back(self.full.keys, position)
+            _pull_back(self.full.keys, position)  # The new reads skip the full keys from there on.
 
 
 def _before(position: Position) -> Position:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import sys
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from types import MappingProxyType
 from typing import Any, NamedTuple
 
 # A row's (rank, line) in its queue. A smaller position is nearer the front.
@@ -76,7 +75,7 @@ class FullAtStart(NamedTuple):
     def from_capacity(cls, capacity: FreeCapacity) -> FullAtStart:
         keys = {key: 0 for key, free in capacity.keys.items() if free <= 0}
         if capacity.partition is None:
-            return cls(keys, _NOTHING, False)
+            return cls(keys, {}, False)
         named = {partition: 0 for partition, free in capacity.partitions.items() if free.is_full}
         return cls(keys, named, capacity.partition.is_full)
 
@@ -91,22 +90,6 @@ class FullAtStart(NamedTuple):
 
 class CapacityLeft:
     """Tracks the capacity left under each limit while a claim chooses runs one at a time."""
-
-    __slots__ = (
-        "_capacity",
-        "_full",
-        "_keys",
-        "_left",
-        "closed",
-        "closed_keys",
-        "closed_partitions",
-        "filled_keys",
-        "filled_partitions",
-        "is_partitioned",
-        "pick",
-        "queue",
-        "slots",
-    )
 
     def __init__(self, capacity: FreeCapacity, full: FullAtStart) -> None:
         self._capacity = capacity
@@ -191,9 +174,6 @@ def _number(free: int | None) -> int:
     return NEVER if free is None else free
 
 
-_NOTHING: Mapping[Any, int] = MappingProxyType({})
-
-
 class PartitionCapacity(NamedTuple):
     """How many more runs a partition may start, on all workers and on this one; None means no limit."""
 
@@ -218,11 +198,8 @@ class FreeCapacity:
     partitions: Mapping[str | None, PartitionCapacity] = field(default_factory=dict)
 
     def of_partition(self, partition: str | None) -> PartitionCapacity:
-        return self.partitions.get(partition, self.partition or _UNLIMITED)
+        return self.partitions.get(partition, self.partition or PartitionCapacity())
 
 
 def _is_used_up(free: int | None) -> bool:
     return free is not None and free <= 0
-
-
-_UNLIMITED = PartitionCapacity()

@@ -63,13 +63,12 @@ class QueueCursors:
     # * to find runs that were restored or edited by hand;
     # * to find skipped runs that have become eligible, because this worker's version is now the newest or
     #   their workflow was resumed.
-    __slots__ = ("_cursors", "_in_order", "by_group", "fair")
 
-    def __init__(self, arrivals: Iterable[Arrival], *, by_group: bool, fair: bool = False) -> None:
+    def __init__(self, arrivals: Iterable[Arrival], *, by_group: bool) -> None:
         # There is one cursor for each priority. If fairness or limits can make a claim skip runs, each
         # partition or limit key needs its own cursors.
         self.by_group = by_group
-        self.fair = fair
+        self.fair = False  # The worker sets this from the queue's limits whenever it loads the cursors.
         self._cursors: dict[str, dict[int, int]] = {}
         for _, group, rank, line in arrivals:
             ranks = self._cursors.setdefault(group if by_group else WHOLE_QUEUE, {})
@@ -86,10 +85,12 @@ class QueueCursors:
         """A rank that no queued run precedes."""
         return self._in_order[0][0] if self._in_order else END[0]
 
-    def move_back(self, arrivals: Iterable[Arrival]) -> None:
-        """Move the cursors back to just before these newly queued runs, so that the next claim reads them."""
-        for _, group, rank, line in arrivals:
-            self._move_back(group if self.by_group else WHOLE_QUEUE, rank, line - 1)
+    def move_back(self, arrival: Arrival) -> None:
+        """Move a cursor back to just before this newly queued run, so that the next claim reads it."""
+        group = arrival.group if self.by_group else WHOLE_QUEUE
+        known = self._cursors.get(group, {}).get(arrival.rank)
+        if known is None or arrival.line <= known:
+            self._set(group, arrival.rank, arrival.line - 1)
 
     def positions(self) -> dict[str, Position]:
         """Map each partition or limit key to the position at which its queued runs begin."""
@@ -141,11 +142,6 @@ class QueueCursors:
             self._set(cursor.group, cursor.rank, seen[-1].line)
         else:
             self._forget(cursor.group, cursor.rank)
-
-    def _move_back(self, group: str, rank: int, line: int) -> None:
-        known = self._cursors.get(group, {}).get(rank)
-        if known is None or line < known:
-            self._set(group, rank, line)
 
     def _set(self, group: str, rank: int, line: int) -> None:
         ranks = self._cursors.setdefault(group, {})

@@ -53,20 +53,6 @@ class RankedLine:
     # rows of its subqueues are kept sorted by initial load and queue position. A sorted list is a valid heap,
     # so each `Ranking` needs only a shallow copy of it.
 
-    __slots__ = (
-        "_heads",
-        "_opened",
-        "_served",
-        "_stale",
-        "_subqueues",
-        "busy",
-        "capacity",
-        "full",
-        "is_fair",
-        "loads",
-        "rows",
-    )
-
     def __init__(
         self, capacity: FreeCapacity, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
     ) -> None:
@@ -189,8 +175,6 @@ class Ranking:
     It picks runs one at a time, by priority and fairness, until the worker's slots or the limits are full.
     """
 
-    __slots__ = ("_line", "_own", "contended", "ledger", "picks", "rows")
-
     def __init__(self, line: RankedLine, contended: Container[str]) -> None:
         self._line = line
         self._own: dict[str, list[Candidate]] | None = None
@@ -248,7 +232,10 @@ class Ranking:
                 self._pick(subqueue[at], (rank, load, line))
                 load += run_load
                 ready = at + 1
-            _advance(heads, load, subqueue, ready)
+            if ready < len(subqueue):
+                heapreplace(heads, (load, subqueue[ready].line, subqueue, ready))
+            else:
+                heappop(heads)
 
     def _first_with_capacity(self, subqueue: Subqueue, at: int) -> int:
         closing = self.ledger.closing
@@ -261,13 +248,6 @@ class Ranking:
         self.picks.append(pick)
         self.rows.append(row)
         self.ledger.spend(row.partition, row.limit_key, row.id in self.contended)
-
-
-def _advance(heads: list[Head], load: int, subqueue: Subqueue, at: int) -> None:
-    if at < len(subqueue):
-        heapreplace(heads, (load, subqueue[at].line, subqueue, at))
-    else:
-        heappop(heads)
 
 
 class StoppedBy(NamedTuple):

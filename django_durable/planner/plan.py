@@ -2,7 +2,7 @@
 
 The planner makes no queries itself. The caller reads and locks what it asks for, like this:
 
-    planner = Planner(capacity, fair=queue.fair, busy=in_flight_by_group)
+    planner = Planner(capacity, fair=queue.fair, busy=busy)
     while not planner.is_final:
         seeks = planner.request_groups()
         if seeks:                                                  # once all groups are listed
@@ -10,7 +10,7 @@ The planner makes no queries itself. The caller reads and locks what it asks for
                 planner.read_group(seek.group, *rows_of(seek, planner.exclusions.keys))
         else:                                                      # until then, read in queue order
             rows, ended = window(planner.request_cursor(), planner.exclusions, planner.window)
-            planner.recount(capacity_with_the_keys_of(rows))       # before the rows are read in
+            planner.recount(capacity_with_keys_of(rows), busy)     # before the rows are read in
             planner.read(rows, ended)
         while planner.is_final and planner.to_lock:                 # if it is no longer final, read on
             got, contended, gone = lock(planner.to_lock)
@@ -62,20 +62,6 @@ class Seek(NamedTuple):
 class Planner:
     """Decides which runs one claim takes. The module's docstring shows how to call it."""
 
-    __slots__ = (
-        "_contended",
-        "_contenders",
-        "_is_final",
-        "_line",
-        "_loaded",
-        "_new",
-        "_ranking",
-        "_reading",
-        "_requested_in_pass",
-        "_taken",
-        "_windows",
-    )
-
     def __init__(
         self,
         capacity: FreeCapacity,
@@ -92,7 +78,6 @@ class Planner:
         self._line = RankedLine(capacity, {} if busy is None else busy, fair, served)
         self._reading = ReadProgress()
         self._reading.recount(self._line.full)
-        self._new: list[Candidate] = []
         self._contended: set[str] = set()
         self._taken: set[str] = set()
         self._loaded: BusyGroups | None = None
@@ -122,23 +107,21 @@ class Planner:
             self._reading.advance_group(group, rows, ended)
         self._take_in(rows)
 
-    def directory(self, positions: Mapping[str, Position], complete: bool) -> None:
+    def directory(self, positions: Mapping[str, Position]) -> None:
         """Tell the planner which groups (partitions or limit keys) have queued runs.
 
         `positions` must give a position at or before the first unread run of every group that isn't in
-        `full_groups`. This may take several calls; pass `complete=True` with the last.
+        `full_groups`. Call this only once.
         """
-        self._reading.add_directory(positions, complete)
+        self._reading.add_directory(positions)
         self._ranking = None
 
-    def recount(self, capacity: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
-        """Update the free capacity, each group's number of runs in progress (`busy`), or both."""
+    def recount(self, capacity: FreeCapacity, busy: Mapping[str, int]) -> None:
+        """Update the free capacity, and each group's number of runs in progress (`busy`)."""
         line = self._line
-        if busy is None:
-            busy = line.busy
         if busy is not line.busy:
             self._loaded = None
-        line.recount(capacity or line.capacity, busy)
+        line.recount(capacity, busy)
         self._reading.recount(line.full)
         self._ranking = None
 
@@ -154,8 +137,6 @@ class Planner:
 
     def gone(self, ids: Iterable[str]) -> None:
         """Remove rows that have left the queue, and ignore them if they are read again."""
-        self._line.add(self._new)
-        self._new.clear()
         self._line.remove(ids)
         self._ranking = None
 
@@ -193,12 +174,6 @@ class Planner:
         return window_size(self._line.capacity.slots, self._windows)
 
     @property
-    def passes(self) -> int:
-        """How many passes over the queue have begun. Rereading skipped rows starts a new pass."""
-        self._ranked()
-        return self._reading.passes
-
-    @property
     def exclusions(self) -> Exclusions:
         """The limit keys and partitions whose runs the caller should skip in its next read of the queue."""
         self._ranked()
@@ -215,7 +190,7 @@ class Planner:
         """Return a read request for each partition or limit key whose unread runs might be claimed.
 
         The most promising come first, and there is at most one per free slot. The list is empty until
-        `directory()` has been called with `complete=True`.
+        `directory()` has been called.
         """
         self._ranked()
         self._requested_in_pass = self._reading.passes
@@ -236,13 +211,11 @@ class Planner:
         return self._requested_in_pass == self._reading.passes
 
     def _take_in(self, rows: Sequence[Candidate]) -> None:
-        self._new.extend(rows)
+        self._line.add(rows)
         self._ranking = None
 
     def _ranked(self) -> Ranking:
         if self._ranking is None:
-            self._line.add(self._new)
-            self._new.clear()
             self._ranking = Ranking(self._line, self._contended)
             self._is_final = self._check(self._ranking)
         return self._ranking
@@ -253,7 +226,9 @@ class Planner:
         If it isn't, also decide which rows the next read needs.
         """
         if self._reading.unread is not None:
-            return self._check_by_groups(ranking, self._reading.unread)
+            self._lift_unsafe_exclusions(ranking)
+            self._contenders = bounds.contenders(ranking, self._reading.unread)
+            return not self._contenders
         if not bounds.any_may_win(ranking, self._reading.cursor):
             must_reread = self._lift_unsafe_exclusions(ranking)
             if not must_reread:
@@ -263,11 +238,6 @@ class Planner:
                 bounds.safe_exclusions(ranking, self._reading.cursor, self._most_loaded())
             )
         return False
-
-    def _check_by_groups(self, ranking: Ranking, unread: dict[str, Position]) -> bool:
-        self._lift_unsafe_exclusions(ranking)
-        self._contenders = bounds.contenders(ranking, unread)
-        return not self._contenders
 
     def _lift_unsafe_exclusions(self, ranking: Ranking) -> bool:
         """Stop skipping the limit keys and partitions whose runs the claim might now choose.

@@ -6,6 +6,7 @@ import pytest
 
 from django_durable.planner.capacity import END, HEAD, Candidate, FreeCapacity, PartitionCapacity, Position
 from django_durable.planner.plan import Planner
+from tests.planner.worlds import count_passes
 
 
 def row(line: int, key: str | None = None, partition: str | None = None, rank: int = 0) -> Candidate:
@@ -108,16 +109,16 @@ class TestExclusions:
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read(rows_of("b", "c"), ended=False)
         assert planner.is_final
-        planner.recount(FreeCapacity(2, keys={"a": 1}))
+        planner.recount(FreeCapacity(2, keys={"a": 1}), {})
         assert (planner.is_final, planner.request_cursor(), planner.exclusions.keys) == (False, HEAD, [])
         planner.read([row(-1, "a"), *rows_of("b", "c")], ended=False)
-        assert (planner.is_final, planned(planner), planner.passes) == (True, ["w-1", "w0"], 2)
+        assert (planner.is_final, planned(planner), count_passes(planner)) == (True, ["w-1", "w0"], 2)
 
     def test_the_queue_is_read_again_from_the_start_if_a_limit_key_regains_capacity_during_a_read(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read([row(5, "b")], ended=False)
         assert planner.request_cursor() == (0, 5)
-        planner.recount(FreeCapacity(1, keys={"a": 1}))
+        planner.recount(FreeCapacity(1, keys={"a": 1}), {})
         assert not planner.is_final
         planner.read([row(6, "b")], ended=False)
         assert planner.request_cursor() == HEAD
@@ -181,19 +182,12 @@ class TestLocking:
 class TestGroupListing:
     def test_a_plan_is_final_without_reading_rows_if_every_limit_key_in_the_queue_is_full(self):
         planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
-        planner.directory({"k:a": (0, 1), "k:b": (0, 2)}, complete=True)
+        planner.directory({"k:a": (0, 1), "k:b": (0, 2)})
         assert (planner.is_final, planner.request_groups()) == (True, [])
-
-    def test_a_plan_is_not_final_while_the_list_of_limit_keys_is_incomplete(self):
-        planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
-        planner.directory({"k:a": (0, 1)}, complete=False)
-        assert not planner.is_final
-        planner.directory({"k:b": (0, 2)}, complete=True)
-        assert planner.is_final
 
     def test_a_plan_is_final_once_the_queue_is_known_to_be_empty(self):
         planner = Planner(FreeCapacity(5))
-        planner.directory({}, complete=True)
+        planner.directory({})
         assert planner.is_final
 
     def test_the_plan_for_a_fair_queue_is_final_once_all_limit_keys_are_known_to_be_equally_busy(self):
@@ -201,7 +195,7 @@ class TestGroupListing:
         planner = Planner(FreeCapacity(20), fair=True, busy={f"k:{key}": 1 for key in keys})
         planner.read(rows_of(*keys[:80]), ended=False)
         assert not planner.is_final
-        planner.directory({f"k:{key}": (0, line) for line, key in enumerate(keys)}, complete=True)
+        planner.directory({f"k:{key}": (0, line) for line, key in enumerate(keys)})
         assert (planner.is_final, len(planner.plan)) == (True, 20)
 
     def test_the_planner_reads_the_least_busy_limit_key_first_and_skips_keys_that_are_too_busy(self):
@@ -214,13 +208,13 @@ class TestGroupListing:
             "k:d": (0, 10),
             "k:e": (0, 40),
         }
-        planner.directory(places, complete=True)
+        planner.directory(places)
         assert [seek.group for seek in planner.request_groups()] == ["k:e", "k:b"]
         assert [seek.after for seek in planner.request_groups()] == [(0, 39), (0, 29)]
 
     def test_each_read_of_a_fairness_group_continues_after_the_last_row_of_the_previous_read(self):
         planner = Planner(FreeCapacity(4))
-        planner.directory({"": (0, 1)}, complete=True)
+        planner.directory({"": (0, 1)})
         planner.read_group("", [row(1), row(2)], ended=False)
         assert planner.request_groups()[0].after == (0, 2)
         planner.read_group("", [row(3)], ended=True)
@@ -228,9 +222,9 @@ class TestGroupListing:
 
     def test_a_partition_is_read_again_from_the_start_if_a_limit_key_regains_capacity_during_a_read(self):
         planner = Planner(FreeCapacity(2, keys={"k": 0}))
-        planner.directory({"p:a": (0, 1)}, complete=True)
+        planner.directory({"p:a": (0, 1)})
         seek = planner.request_groups()[0]
-        planner.recount(FreeCapacity(2, keys={"k": 1}))
+        planner.recount(FreeCapacity(2, keys={"k": 1}), {})
         assert not planner.is_final
         planner.read_group(seek.group, [row(7, None, "a")], ended=True)
         assert [seek.after for seek in planner.request_groups()] == [(0, 0)]
@@ -243,12 +237,13 @@ class TestGroupListing:
 
     def test_a_partition_is_read_again_when_a_full_limit_key_regains_capacity(self):
         """The key was left out of windows far behind the group, and of the group from its own place on."""
-        planner = Planner(FreeCapacity(4, queue=2), fair=True, busy={"p:a": 1, "p:b": 1, "p:c": 1})
+        busy = {"p:a": 1, "p:b": 1, "p:c": 1}
+        planner = Planner(FreeCapacity(4, queue=2), fair=True, busy=busy)
         planner.read([row(1, None, "b"), row(2, None, "c")], ended=False)
         assert set(planner.exclusions.groups) >= {"p:a", "p:b", "p:c"}
         planner.read([row(10, None, "d")], ended=False)
-        planner.recount(FreeCapacity(4, queue=2, keys={"k": 0}))
-        planner.directory({"p:a": (0, 4), "p:b": (0, 1), "p:c": (0, 2), "p:d": (0, 10)}, complete=True)
+        planner.recount(FreeCapacity(4, queue=2, keys={"k": 0}), busy)
+        planner.directory({"p:a": (0, 4), "p:b": (0, 1), "p:c": (0, 2), "p:d": (0, 10)})
         planner.gone(["w1", "w2", "w10"])
         for group in ("p:b", "p:c", "p:d"):
             planner.read_group(group, [], ended=True)
@@ -256,7 +251,7 @@ class TestGroupListing:
         assert planner.exclusions.keys == ["k"]
         planner.read_group("p:a", [row(5, None, "a")], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w5"])
-        planner.recount(FreeCapacity(4, queue=2, keys={"k": 1}))
+        planner.recount(FreeCapacity(4, queue=2, keys={"k": 1}), busy)
         assert next(seek.after for seek in planner.request_groups() if seek.group == "p:a") <= (0, 3)
 
 
@@ -286,7 +281,7 @@ class TestStoppedBy:
 
     def test_an_exhausted_limit_key_is_reported_even_if_none_of_its_rows_were_read(self):
         planner = Planner(FreeCapacity(9, keys={"a": 0}))
-        planner.directory({"k:a": (0, 1)}, complete=True)
+        planner.directory({"k:a": (0, 1)})
         assert planner.stopped_by.limit_keys == ("a",)
         assert not planner.stopped_by.queue_ended
 

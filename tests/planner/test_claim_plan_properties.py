@@ -11,7 +11,7 @@ import pytest
 from django_durable.planner.capacity import Candidate, FreeCapacity
 from django_durable.planner.ordering import RankedLine, Ranking
 from django_durable.planner.plan import MAX_PASSES, Planner
-from tests.planner.worlds import Claim, Reader, World, random_world
+from tests.planner.worlds import Claim, Reader, World, count_passes, random_world
 from tests.support import oracle
 from tests.support.sizes import size
 
@@ -37,7 +37,7 @@ def test_the_queue_is_read_in_a_bounded_number_of_passes(block):
         world.first_count = None
         claim = Claim(world)
         claim.take()
-        assert claim.planner.passes <= MAX_PASSES, seed
+        assert count_passes(claim.planner) <= MAX_PASSES, seed
 
 
 @pytest.mark.parametrize("block", range(3))

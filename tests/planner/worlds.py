@@ -116,8 +116,8 @@ class Claim:
         plan = set(self.take())
         happened = {
             "seek": self.sought,
-            "new pass": self.planner.passes > 1,
-            "last pass": self.planner.passes >= MAX_PASSES,
+            "new pass": count_passes(self.planner) > 1,
+            "last pass": count_passes(self.planner) >= MAX_PASSES,
             "held": self.locked & self.world.held,
             "gone": self.locked & self.world.gone,
             "surplus": self.locked - self.world.held - self.world.gone - plan,
@@ -148,9 +148,9 @@ class Claim:
 
     def _walk(self) -> None:
         groups = self.reader.groups()
-        until = self.walked + self.world.walk_step
-        self.planner.directory(dict(groups[self.walked : until]), complete=until >= len(groups))
-        self.walked = until
+        self.walked += self.world.walk_step
+        if self.walked >= len(groups):
+            self.planner.directory(dict(groups))
 
     def _read_window(self) -> None:
         sizes = self.world.windows
@@ -165,7 +165,7 @@ class Claim:
         new = {row.limit_key for row in rows} - self.keys_met
         if self.world.keys_counted_when_met and new:
             self.keys_met |= new
-            self.planner.recount(self._counted())
+            self.planner.recount(self._counted(), self.world.busy)
 
     def _counted(self) -> FreeCapacity:
         if not self.world.keys_counted_when_met:
@@ -178,7 +178,7 @@ class Claim:
         world, planner = self.world, self.planner
         if self.capacity is not world.capacity:
             self.capacity = world.capacity
-            planner.recount(self._counted())
+            planner.recount(self._counted(), self.world.busy)
             return True
         ids = planner.to_lock
         self.locked.update(ids)
@@ -186,6 +186,11 @@ class Claim:
         planner.gone(gone := world.gone.intersection(ids))
         planner.taken(set(ids) - held - gone)
         return bool(ids)
+
+
+def count_passes(planner: Planner) -> int:
+    planner._ranked()  # This may begin another pass.
+    return planner._reading.passes
 
 
 def random_world(seed: int) -> World:
