@@ -191,9 +191,7 @@ class ChildProcess:
         """Mark the child as started if it has reported on its pipe that it is ready to claim runs."""
         if not self._is_starting:
             return
-        has_started = True  # Only on POSIX systems can a child report back.
-        if os.name == "posix":
-            has_started = _read_started(self._pipe)
+        has_started = os.name != "posix" or _read_started(self._pipe)  # Elsewhere, a child can't report back.
         if has_started:
             self._is_starting = False
             self.has_ever_started = True

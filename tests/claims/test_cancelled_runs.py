@@ -12,9 +12,9 @@ from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.runs.writes import Ending
 from django_durable.worker.maintenance.recovery import Recovery, delete_executor
 from django_durable.worker.maintenance.retention import Pruner
-from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, QueueFactory
 from tests.support.worker_jobs import claim_ready, enforce_deadlines, free_slot, queue_delayed, submit
+from tests.support.writers import StandaloneWriter
 from tests.testapp.workflows import echo
 
 LIMITS = {
@@ -134,7 +134,7 @@ def test_the_slot_of_a_locked_cancelled_run_is_freed_after_the_lock_is_released(
     try:
         other.begin()
         other.do(WorkflowStatus.objects.select_for_update().get, pk=run.id)
-        writer = ResultWriter("default")
+        writer = StandaloneWriter("default")
         submit(writer, Ending(run.fence, NoLongerOwned()))
         writer.tick()
         assert writer.backlog == 1

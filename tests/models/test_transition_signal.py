@@ -20,7 +20,6 @@ from django_durable.core.states import TRANSITIONS
 from django_durable.exceptions import Refused
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.support.worker_jobs import (
     claim_ready,
@@ -30,6 +29,7 @@ from tests.support.worker_jobs import (
     queue_woken,
     recover_lost,
 )
+from tests.support.writers import StandaloneWriter
 from tests.testapp.workflows import echo
 from tests.worker.results import claimed, desk
 
@@ -91,7 +91,7 @@ def wakes(ids: list[str]) -> None:
 
 def releases(ids: list[str]) -> None:
     rows = WorkflowStatus.objects.filter(pk__in=ids).values_list("id", "claim_token")
-    writer = ResultWriter("default")
+    writer = StandaloneWriter("default")
     writer.release([SimpleNamespace(fence=Fence(*row)) for row in rows])
     writer.write()
 

@@ -11,16 +11,16 @@ import pytest
 from django_durable.core.run import NoLongerOwned
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import ServiceThread
-from django_durable.worker.services.writer import ResultWriter
 from tests.support.waiting import LONGEST, until
 from tests.support.worker_jobs import claim_ready
+from tests.support.writers import StandaloneWriter
 
 
 class Worker:
     """The event loop of a worker with the writer that it needs."""
 
     def __init__(self) -> None:
-        self.writer = ResultWriter("default")
+        self.writer = StandaloneWriter("default")
         self.service_thread = ServiceThread("writer", self.writer, using="default")
         self.writer.wake = lambda: self.service_thread.wake(self.writer)
         self.service_thread.start()

@@ -14,6 +14,7 @@ from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
 from django_durable.worker.services.writer import ResultWriter
 from tests.support.worker_jobs import claim_ready, submit
+from tests.support.writers import StandaloneWriter
 from tests.testapp.workflows import echo
 
 
@@ -21,7 +22,7 @@ class Desk:
     """A writer that writes only when it is told to, so that what waits together is known."""
 
     def __init__(self) -> None:
-        self.writer = ResultWriter("default")
+        self.writer = StandaloneWriter("default")
         self.told: list[tuple[str, bool]] = []
         self.threads = ThreadPoolExecutor(50)
 

@@ -106,13 +106,13 @@ def test_a_burst_worker_polls_again_before_exiting_if_a_run_ended_during_its_las
     execution = Execution(*claim_ready(1))
     assert not supervisor.check_for_exit()
     active.add([execution], "sync")
-    poller.timing.full_polls.last = FullPoll(
+    poller.timing.last_full_poll = FullPoll(
         1, found=False
     )  # it looked while the run was about to put another in line
     active.remove(execution, "succeeded")
     assert not supervisor.check_for_exit()
     assert not supervisor.check_for_exit()
-    poller.timing.full_polls.last = FullPoll(2, found=False)
+    poller.timing.last_full_poll = FullPoll(2, found=False)
     assert supervisor.check_for_exit()
 
 

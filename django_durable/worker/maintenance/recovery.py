@@ -11,7 +11,7 @@ import logging
 import math
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import KW_ONLY, dataclass, field
 from functools import partial
 from uuid import UUID
 
@@ -60,27 +60,20 @@ class Recovered:
         return self.returned + self.parked
 
 
+@dataclass(eq=False)
 class Recovery:
     """Requeues the runs of workers whose leases have expired. Any number of workers can do so at once."""
 
-    def __init__(
-        self,
-        using: str,
-        lease: float,
-        batch: int = BATCH,
-        *,
-        grace: float = 0.0,
-        clock: Callable[[], float] = time.monotonic,
-        get_executor: Callable[[], UUID | None] = lambda: None,
-    ) -> None:
-        """Set up recovery. Durations are in seconds."""
-        self.using = using
-        self.lease = lease
-        self.batch = batch
-        # No lease can be renewed during an outage, so workers get this long to renew theirs after one.
-        self.grace = grace
-        self.clock = clock
-        self.get_executor = get_executor  # returns this worker's id, or None if its lease may have expired
+    using: str
+    lease: float  # in seconds
+    batch: int = BATCH
+    _: KW_ONLY
+    # No lease can be renewed during an outage, so workers get this many seconds to renew theirs after one.
+    grace: float = 0.0
+    clock: Callable[[], float] = time.monotonic
+    get_executor: Callable[[], UUID | None] = lambda: None  # this worker's id, while its lease is certain
+
+    def __post_init__(self) -> None:
         self._offset = math.inf  # by how much the database's clock was ahead of `clock` in the last pass
         # When each orphan was first seen. An orphan is a worker that owns runs but has no Executor row.
         self._orphans: dict[UUID, float] = {}

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import logging
 from collections import Counter
-from dataclasses import dataclass
+from typing import NamedTuple
 
 from django_durable.core.states import Status
 from django_durable.database import statements
@@ -24,8 +24,7 @@ BATCH = 500
 logger = logging.getLogger("django_durable.worker")
 
 
-@dataclass(frozen=True, slots=True)
-class OverdueRuns:
+class OverdueRuns(NamedTuple):
     """The ids of the runs that one call of `cancel_overdue()` cancelled."""
 
     timed_out: tuple[str, ...]

@@ -61,11 +61,7 @@ class Suspects:
     """
 
     def __init__(
-        self,
-        writer: Writer,
-        running: Callable[[], list[Run]],
-        *,
-        flush: Callable[[], None],
+        self, writer: Writer, running: Callable[[], list[Run]], *, flush: Callable[[], None]
     ) -> None:
         self.writer = writer
         self.flush = flush  # commits what has been submitted to the writer

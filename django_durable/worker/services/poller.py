@@ -10,7 +10,7 @@ import math
 import time
 from collections import Counter
 from collections.abc import Callable, Sequence
-from dataclasses import replace
+from dataclasses import KW_ONLY, dataclass, replace
 from datetime import datetime
 from functools import partial
 from typing import NamedTuple
@@ -72,33 +72,27 @@ class CommittedClaim(NamedTuple):
     began: float  # on the monotonic clock
 
 
+@dataclass(eq=False)
 class Poller:
     """Finds the queues that have work, claims runs for the free slots, and starts them."""
 
-    def __init__(
-        self,
-        served_queues: ServedQueues,
-        slots: Slots,
-        writer: ResultWriter,
-        heartbeat: Heartbeat,
-        *,
-        wake: Callable[[], None],
-        on_claimed: Callable[[list[Run]], None] = lambda runs: None,
-        may_begin: Callable[[], bool] = lambda: True,
-    ) -> None:
-        self.served_queues = served_queues
-        self.slots = slots
-        self.writer = writer
-        self.heartbeat = heartbeat
-        self.wake = wake  # wakes the thread of the worker's loop, on which the poller runs
-        self.on_claimed = on_claimed
-        self.may_begin = may_begin
-        self.notifier = CapacityNotifier(served_queues.using)
+    served_queues: ServedQueues
+    slots: Slots
+    writer: ResultWriter
+    heartbeat: Heartbeat
+    _: KW_ONLY
+    wake: Callable[[], None]  # wakes the thread of the worker's loop, on which the poller runs
+    on_claimed: Callable[[list[Run]], None] = lambda runs: None
+    may_begin: Callable[[], bool] = lambda: True
+
+    def __post_init__(self) -> None:
+        self.notifier = CapacityNotifier(self.served_queues.using)
+        lease = self.served_queues.lease
         self.stray_runs = AdoptStrayRuns(
-            slots, writer, served_queues.lease, get_executor=lambda: self.executor, start=self._dispatch
+            self.slots, self.writer, lease, get_executor=lambda: self.executor, start=self._dispatch
         )
-        self._suspects = Suspects(writer, lambda: slots.owned, flush=writer.write)
-        self.timing = PollTiming(served_queues)
+        self._suspects = Suspects(self.writer, lambda: self.slots.owned, flush=self.writer.write)
+        self.timing = PollTiming(self.served_queues)
         self._claimer: Claimer | None = None
         self._check_version_at = 0.0
         self._wake_on_free_slot = False
@@ -120,12 +114,12 @@ class Poller:
         if not (self.has_capacity or self.slots.unstarted):
             return math.inf
 
-        full_poll_number = self.timing.full_polls.requested
+        full_poll_number = self.timing.requested_full_poll
         is_full_poll = self.timing.wants_full_poll
         queues_with_work = self._poll(claimer, is_full_poll)
         found_work = self._claim_from_each(queues_with_work, claimer)
         if is_full_poll:
-            self.timing.full_polls.last = FullPoll(full_poll_number, found_work or bool(self._backlogged))
+            self.timing.last_full_poll = FullPoll(full_poll_number, found_work or bool(self._backlogged))
 
         if not self.has_capacity:
             return math.inf
@@ -263,11 +257,11 @@ class Poller:
     def poll_all(self) -> int:
         """Request a poll of every queue, and return the request's sequence number.
 
-        The poll is done once `timing.full_polls.last.number` has reached that number.
+        The poll is done once `timing.last_full_poll.number` has reached that number.
         """
-        self.timing.full_polls.requested += 1
+        self.timing.requested_full_poll += 1
         self.wake()
-        return self.timing.full_polls.requested
+        return self.timing.requested_full_poll
 
     def close(self) -> None:
         """Stop claiming runs."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 import logging
 import time
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from uuid import UUID
 
 from django_durable.core.run import Run
@@ -22,6 +23,7 @@ FOUND = "Continuing %d runs whose claim was not answered or whose latest commits
 logger = logging.getLogger("django_durable.worker")
 
 
+@dataclass(eq=False)
 class AdoptStrayRuns(Service):
     """A service that resumes runs which this worker owns in the database but isn't executing.
 
@@ -30,21 +32,14 @@ class AdoptStrayRuns(Service):
 
     name = "stray runs"
 
-    def __init__(
-        self,
-        slots: Slots,
-        writer: ResultWriter,
-        lease: float,
-        *,
-        get_executor: Callable[[], UUID | None],
-        start: Callable[[list[Run]], None],
-    ) -> None:
-        self.slots = slots
-        self.writer = writer
-        self.get_executor = get_executor
-        self.start = start
-        self.lease = lease
-        self._pause = lease
+    slots: Slots
+    writer: ResultWriter
+    lease: float
+    get_executor: Callable[[], UUID | None]
+    start: Callable[[list[Run]], None]
+
+    def __post_init__(self) -> None:
+        self._pause = self.lease
         self._searched_at = time.monotonic()
 
     def search_soon(self) -> None:

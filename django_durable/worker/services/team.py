@@ -13,6 +13,7 @@ import math
 import random
 import time
 from collections.abc import Callable
+from dataclasses import KW_ONLY, dataclass
 from typing import NamedTuple
 from uuid import UUID
 
@@ -38,6 +39,7 @@ class ResponseRole(NamedTuple):
 ALONE = ResponseRole(1, is_first=True)  # for work that the others may not know of
 
 
+@dataclass(eq=False)
 class Team(Service):
     """Keeps track of the other workers that can do what this one does, and decides which of them answer.
 
@@ -48,18 +50,13 @@ class Team(Service):
 
     name = "Reading the team"
 
-    def __init__(
-        self,
-        using: str,
-        traits: object = None,
-        *,
-        get_executor: Callable[[], UUID | None] = lambda: None,
-        has_free_slot: Callable[[], bool] = lambda: True,
-    ) -> None:
-        self.using = using
-        self.traits = traits
-        self.get_executor = get_executor
-        self.has_free_slot = has_free_slot
+    using: str
+    traits: object = None
+    _: KW_ONLY
+    get_executor: Callable[[], UUID | None] = lambda: None
+    has_free_slot: Callable[[], bool] = lambda: True
+
+    def __post_init__(self) -> None:
         self.is_listening = False
         self._executor: UUID | None = None
         self._name: str | None = None  # as stored in the worker's `Executor` row

@@ -11,6 +11,7 @@ import math
 import random
 import time
 from collections.abc import Callable, Collection, Iterable
+from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import NamedTuple
 
@@ -75,25 +76,13 @@ class ExtraPolls:
 
 
 class FullPoll(NamedTuple):
-    """The sequence number of a poll of all queues, and whether it found work."""
-
-    number: int
-    found: bool
-
-
-class FullPolls:
-    """Tracks whether a poll of all queues is pending, and whether the last one found work.
+    """The sequence number of a poll of all queues, and whether it found work.
 
     In burst mode, a worker exits only after such a poll has found none.
     """
 
-    def __init__(self) -> None:
-        self.requested = 0  # the sequence number of the latest request
-        self.last = FullPoll(0, found=True)
-
-    @property
-    def is_pending(self) -> bool:
-        return self.requested > self.last.number
+    number: int
+    found: bool
 
 
 class ServedQueue(NamedTuple):
@@ -104,6 +93,7 @@ class ServedQueue(NamedTuple):
     worker_concurrency: int | None
 
 
+@dataclass(eq=False)
 class ServedQueues(Service):
     """Periodically reads which unpaused queues the worker should poll, and which workflows are paused.
 
@@ -112,24 +102,16 @@ class ServedQueues(Service):
 
     name = "Reading the queues"
 
-    def __init__(
-        self,
-        using: str,
-        listener: Listener,
-        interval: float,
-        only: Collection[str] = (),
-        exclude: Collection[str] = (),
-        *,
-        lease: float = math.inf,
-        on_change: Callable[[], None] = lambda: None,
-    ) -> None:
-        self.using = using
-        self.listener = listener
-        self.interval = interval
-        self.only = tuple(only)
-        self.exclude = frozenset(exclude)
-        self.lease = lease
-        self.on_change = on_change
+    using: str
+    listener: Listener
+    interval: float
+    only: Collection[str] = ()
+    exclude: Collection[str] = ()
+    _: KW_ONLY
+    lease: float = math.inf
+    on_change: Callable[[], None] = lambda: None
+
+    def __post_init__(self) -> None:
         self.queues: dict[str, ServedQueue] = {}
         self.paused_names: tuple[str, ...] = ()
         self.is_read = False
@@ -170,7 +152,7 @@ class ServedQueues(Service):
         return name not in self.exclude and (not self.only or name in self.only)
 
     def _warn_about_missing(self, found: Collection[str]) -> None:
-        missing = set(self.only) - set(found) - self.exclude
+        missing = set(self.only) - set(found) - set(self.exclude)
         for name in sorted(missing - self._missing):
             extra = {"event": "no_such_queue", "queue": name}
             ending = did_you_mean(closest(name, found)) or "."
@@ -352,7 +334,8 @@ class PollTiming:
 
     def __init__(self, served_queues: ServedQueues) -> None:
         self.served_queues = served_queues
-        self.full_polls = FullPolls()
+        self.requested_full_poll = 0  # the sequence number of the latest request
+        self.last_full_poll = FullPoll(0, found=True)
         self.queues: dict[str, QueueState] = {}  # in round-robin order
         self.notified: dict[str | None, ResponseRole] = {}  # None stands for all queues.
         self.team = served_queues.listener.team
@@ -370,7 +353,7 @@ class PollTiming:
 
     @property
     def wants_full_poll(self) -> bool:
-        return self.full_polls.is_pending and self.served_queues.is_read
+        return self.requested_full_poll > self.last_full_poll.number and self.served_queues.is_read
 
     def list_due_queues(self) -> list[str]:
         """Return the queues to poll now. If any is due, this includes those that are nearly due."""

@@ -30,7 +30,6 @@ from django_durable.database import statements
 from django_durable.models import Event, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker.services.loop import WorkerLoop
-from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution, Runner
 from django_durable.workflows.state.host import Host
 from tests.support.race import GLANCE, LONGEST
@@ -38,6 +37,7 @@ from tests.support.row_locks import lock
 from tests.support.still_poller import Watch
 from tests.support.waiting import until
 from tests.support.worker_jobs import execute_claimed
+from tests.support.writers import StandaloneWriter
 from tests.system.races.executions import claim, running, status
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
@@ -49,7 +49,7 @@ class Bench:
     """Executes each run on a thread. The writer sends a batch only when the test says so."""
 
     def __init__(self) -> None:
-        self.writer = ResultWriter("default")
+        self.writer = StandaloneWriter("default")
         self.written: dict[str, bool] = {}  # whether each execution still owned its run at the end
         self.executions: list[Execution] = []
         self.threads = ThreadPoolExecutor(8)

@@ -19,13 +19,13 @@ from django_durable.models import Event, StepOutput, WorkflowStatus
 from django_durable.payloads.lazy_instances import unsealed
 from django_durable.payloads.serializer import decode_error
 from django_durable.worker.services.base import ServiceThread
-from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution, Runner
 from django_durable.workflows.state.host import Host
 from tests.factories import ExecutorFactory
 from tests.support.faults import fault
 from tests.support.race import LONGEST
 from tests.support.row_locks import lock
+from tests.support.writers import StandaloneWriter
 from tests.system.races.executions import cancel, claim, status
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -35,7 +35,7 @@ class Slot:
     """A thread that executes one run; the writer writes when the test says so."""
 
     def __init__(self) -> None:
-        self.writer = ResultWriter("default")
+        self.writer = StandaloneWriter("default")
         self.told: list[bool] = []
         self.thread = ThreadPoolExecutor(1)
 

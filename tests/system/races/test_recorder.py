@@ -23,6 +23,7 @@ from tests.factories import ExecutorFactory
 from tests.support.race import LONGEST
 from tests.support.row_locks import lock
 from tests.support.worker_jobs import submit
+from tests.support.writers import StandaloneWriter
 from tests.system.races.executions import running, status
 
 SLEEP = Waiting(Wait(until=datetime.now(UTC) + timedelta(hours=1)))
@@ -34,7 +35,7 @@ class Desk:
 
     def __init__(self, race: Any) -> None:
         self.side = race.side()
-        self.writer = ResultWriter("default")
+        self.writer = StandaloneWriter("default")
         self.told: list[tuple[str, bool]] = []
         self.slots = ThreadPoolExecutor(20)
 
@@ -186,7 +187,7 @@ def test_a_writer_that_is_shutting_down_gives_up_on_writes_to_rows_that_stay_loc
 
 
 def test_the_writer_thread_writes_unlocked_rows_first_and_locked_rows_later(race):
-    writer = ResultWriter("default")
+    writer = StandaloneWriter("default")
     service_thread = ServiceThread("writer", writer, using="default")
     writer.wake = lambda: service_thread.wake(writer)
     runs = [running(name) for name in "abc"]
@@ -207,7 +208,7 @@ def test_the_writer_thread_writes_unlocked_rows_first_and_locked_rows_later(race
 
 
 def test_releasing_a_locked_run_does_not_block_other_releases(race):
-    side, returns = race.side(), ResultWriter("default")
+    side, returns = race.side(), StandaloneWriter("default")
     held, free = running("held"), running("free")
     with race.holding(lock, "held"):
         returns.release([held, free])
@@ -219,7 +220,7 @@ def test_releasing_a_locked_run_does_not_block_other_releases(race):
 
 
 def test_the_writer_gives_up_releasing_a_run_that_is_still_locked_at_shutdown(race):
-    side, returns = race.side(), ResultWriter("default")
+    side, returns = race.side(), StandaloneWriter("default")
     held = running("held")
     with race.holding(lock, "held"):
         returns.release([held])

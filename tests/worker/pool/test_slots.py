@@ -25,9 +25,9 @@ from django_durable.tasks import task
 from django_durable.worker.pool import threads as pool_threads
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import ServiceThread
-from django_durable.worker.services.writer import ResultWriter
 from tests.support.waiting import until
 from tests.support.worker_jobs import claim_ready
+from tests.support.writers import StandaloneWriter
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
@@ -41,7 +41,7 @@ class House:
     """A pool with the writer that it needs."""
 
     def __init__(self, slots: int) -> None:
-        self.writer = ResultWriter("default")
+        self.writer = StandaloneWriter("default")
         self.service_thread = ServiceThread("writer", self.writer, using="default")
         self.writer.wake = lambda: self.service_thread.wake(self.writer)
         self.service_thread.start()
@@ -434,7 +434,7 @@ def test_a_single_claim_cannot_fill_all_free_async_slots(house):
 
 def test_outcomes_that_cannot_be_written_hold_back_further_claims():
     """Else a worker would claim without end while the database takes nothing."""
-    writer = ResultWriter("default")
+    writer = StandaloneWriter("default")
     pool = Slots(2, writer, "default")
     freed = threading.Semaphore(0)
     pool.on_slot_free = freed.release

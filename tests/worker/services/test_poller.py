@@ -399,10 +399,10 @@ def test_a_poll_of_all_queues_records_whether_it_found_work():
     watch = Watch(slots=2)
     number = watch.poller.poll_all()
     watch.tick()
-    assert watch.poller.timing.full_polls.last == (number, True)
+    assert watch.poller.timing.last_full_poll == (number, True)
     number = watch.poller.poll_all()
     watch.tick()
-    assert watch.poller.timing.full_polls.last == (number, False)
+    assert watch.poller.timing.last_full_poll == (number, False)
 
 
 def test_a_poll_of_all_queues_does_not_count_until_the_queue_list_is_loaded():
@@ -410,7 +410,7 @@ def test_a_poll_of_all_queues_does_not_count_until_the_queue_list_is_loaded():
     watch.served_queues.is_read = False
     watch.poller.poll_all()
     watch.tick()
-    assert watch.poller.timing.full_polls.last.number == 0
+    assert watch.poller.timing.last_full_poll.number == 0
 
 
 def test_the_poller_claims_nothing_until_the_worker_is_ready():

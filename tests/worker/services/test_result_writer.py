@@ -22,6 +22,7 @@ from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.support.faults import ENDS, fault
 from tests.support.worker_jobs import submit
+from tests.support.writers import StandaloneWriter
 from tests.worker.results import checkpoint, claimed, desk, statuses, write
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -31,7 +32,7 @@ LONGEST = 30
 
 @pytest.fixture
 def service_thread() -> Iterator[ResultWriter]:
-    writer = ResultWriter("default")
+    writer = StandaloneWriter("default")
     service_thread = ServiceThread("writer", writer, using="default")
     writer.wake = lambda: service_thread.wake(writer)
     service_thread.start()
@@ -238,7 +239,7 @@ def test_pending_checkpoints_are_written_after_reconnecting(service_thread):
 
 
 def test_a_stopping_writer_first_writes_its_waiting_outcomes():
-    writer = ResultWriter("default")
+    writer = StandaloneWriter("default")
     service_thread = ServiceThread("writer", writer, using="default")
     told = []
     for run in claimed(5):

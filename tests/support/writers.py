@@ -1,0 +1,16 @@
+"""A worker's writer for tests that have no worker loop."""
+
+from __future__ import annotations
+
+from django_durable.worker.services.base import Service
+from django_durable.worker.services.writer import ResultWriter
+
+
+class StandaloneWriter(ResultWriter, Service):
+    """A `ResultWriter` that a test or a `ServiceThread` drives with `tick()`."""
+
+    name = "writer"
+
+    def tick(self) -> float:
+        self.write()
+        return self.due_in
