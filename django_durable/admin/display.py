@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import cache, lru_cache, wraps
@@ -21,6 +22,7 @@ from django.utils.formats import date_format
 from django.utils.html import escape, format_html
 from django.utils.http import RFC3986_SUBDELIMS, url_has_allowed_host_and_scheme
 from django.utils.safestring import SafeString
+from django.utils.text import capfirst
 from django.utils.timezone import get_current_timezone, is_aware, localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -158,6 +160,10 @@ TONES: dict[str, str] = {
 }
 
 
+def render_link(address: str, text: object) -> SafeString:
+    return format_html('<a href="{}">{}</a>', address, text)
+
+
 def chip(word: Any, tone: str) -> SafeString:
     return format_html('<span class="durable-chip durable-{}">{}</span>', tone, word)
 
@@ -182,7 +188,7 @@ def describe_follow_up(run: RunFacts, links: Links) -> SafeString | str:
     if run.follows is None:
         return ""
     text = _("Undo of {}") if run.name == UNDO_WORKFLOW else _("Failure handler of {}")
-    return format_html(text, format_html('<a href="{}">{}</a>', links.run(run.follows), short(run.follows)))
+    return format_html(text, render_link(links.run(run.follows), short(run.follows)))
 
 
 def run_chip(run: WorkflowStatus, reasons: Sequence[Reason] = ()) -> SafeString:
@@ -197,21 +203,14 @@ class LengthField(forms.DurationField):
         return in_words(value) if isinstance(value, timedelta) else value
 
     def to_python(self, value: Any) -> timedelta | None:
-        if value in self.empty_values or isinstance(value, timedelta):
-            return super().to_python(value)
-        if looks_like_duration(str(value)):
-            return _read(str(value))  # Django would silently truncate the value to microseconds.
+        # Django would silently truncate a value in our own format to microseconds.
+        if not looks_like_duration(str(value)):
+            with suppress(ValidationError):
+                return super().to_python(value)
         try:
-            return super().to_python(value)
-        except ValidationError:
-            return _read(str(value))
-
-
-def _read(text: str) -> timedelta:
-    try:
-        return read(text)
-    except InvalidOption as fault:
-        raise ValidationError(f"{str(fault)[0].upper()}{str(fault)[1:]}.") from None
+            return read(str(value))
+        except InvalidOption as fault:
+            raise ValidationError(f"{capfirst(str(fault))}.") from None
 
 
 def with_dots_restored(view: Callable[..., Any]) -> Callable[..., Any]:
@@ -324,8 +323,8 @@ class RowLinks(ChangeList):
         if not (self.query or self.get_filters_params()):
             self.full_result_count = self.result_count  # Otherwise, Django offers to "Show all".
         self.result_list = self.load_page()
-        self.links = Links(self.model_admin.admin_site.name)
         model_admin: Any = self.model_admin
+        self.links: Links = model_admin.links
         model_admin.complete_rows(request, self.result_list)
 
     def load_page(self) -> list[Any]:
@@ -361,56 +360,39 @@ class ShownReason:
     is_task: bool = False  # whether `workflow` names a task
 
 
-class ReasonsOnPage:
-    """Prepares the explanations of why a run is waiting for display, adding links and an unpause button."""
+def show_reasons(reasons: Sequence[Reason], links: Links, *, may_pause: bool) -> tuple[ShownReason, ...]:
+    """Prepare the explanations of why a run is waiting for display, adding links and an unpause button."""
 
-    def __init__(self, links: Links, *, may_pause: bool) -> None:
-        self.links = links
-        self.may_pause = may_pause
-
-    def shown(self, reasons: Sequence[Reason]) -> tuple[ShownReason, ...]:
-        return tuple(map(self._shown, reasons))
-
-    def _shown(self, reason: Reason) -> ShownReason:
+    def show(reason: Reason) -> ShownReason:
         since = [_("Since %(time)s.") % {"time": format_time(reason.since)}] if reason.since else []
         return ShownReason(
             text=" ".join([reason.text, *since]),
             ending=reason.ending,
             needs_you=reason.needs_you and reason.cause not in PAUSES,
-            links=tuple(self._links(reason)),
-            unpause=self.links.resume(reason.cause, reason.queue, reason.workflow) if self.may_pause else "",
+            links=tuple(_list_links(reason, links)),
+            unpause=links.resume(reason.cause, reason.queue, reason.workflow) if may_pause else "",
             workflow=reason.workflow,
-            because=self.shown(reason.because),
+            because=tuple(map(show, reason.because)),
             is_task=bool(reason.workflow and workflows.is_task(reason.workflow)),
         )
 
-    def _links(self, reason: Reason) -> list[tuple[str, str]]:
-        found = [(short(run), self.links.run(run)) for run in (*reason.holders, *reason.runs)]
-        if reason.cause in LIMITS:
-            found += self._link_to_limit(reason)
-        if reason.cause == Cause.NO_WORKER:
-            found.append((_("View workers"), self.links.to("executor")))
-        return found
+    return tuple(map(show, reasons))
 
-    def _link_to_limit(self, reason: Reason) -> list[tuple[str, str]]:
-        """Return (label, URL) pairs for the concurrency or rate limit that keeps a run waiting.
 
-        One leads to the runs that count toward the limit, and the other to the page for editing it.
-        """
-        runs, links = self.links.runs, self.links
-        # A rate limit is used up by runs that have started, and these may have finished since.
-        is_rate = reason.cause == Cause.RATE_FULL
-        label, status = (_("View runs"), {}) if is_rate else (_("View running"), {"status": "in_flight"})
-        if reason.limit_key:
-            key = reason.limit_key
-            return [
-                (label, runs(**status, q=f"limit:{key}")),
-                (_("Edit limit"), links.to("limit", key)),
-            ]
-        return [
-            (label, runs(**status, queue=reason.queue)),
-            (_("Edit limit"), links.to("queue", reason.queue)),
-        ]
+def _list_links(reason: Reason, links: Links) -> Iterator[tuple[str, str]]:
+    """Yield (label, URL) pairs for what keeps a run waiting: other runs, a limit or a lack of workers."""
+    for run in (*reason.holders, *reason.runs):
+        yield short(run), links.run(run)
+    if reason.cause == Cause.NO_WORKER:
+        yield _("View workers"), links.to("executor")
+    elif reason.cause in LIMITS:
+        key = reason.limit_key
+        counted = {"q": f"limit:{key}"} if key else {"queue": reason.queue}
+        if reason.cause == Cause.RATE_FULL:  # The runs that used up a rate limit may have finished since.
+            yield _("View runs"), links.runs(**counted)
+        else:
+            yield _("View running"), links.runs(status="in_flight", **counted)
+        yield _("Edit limit"), links.to("limit", key) if key else links.to("queue", reason.queue)
 
 
 def explain(runs: Sequence[WorkflowStatus], using: str) -> dict[str, Sequence[Reason]]:

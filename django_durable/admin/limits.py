@@ -19,7 +19,7 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_POST
 
 from django_durable.admin.base import DurableAdmin, log, may, require
-from django_durable.admin.display import NOTHING, LengthField, LinkedCount, Links, back, chip
+from django_durable.admin.display import NOTHING, LengthField, LinkedCount, back, chip, render_link
 from django_durable.core.states import Status
 from django_durable.database import statements
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit, InvalidOption
@@ -76,7 +76,7 @@ class LimitAdmin(DurableAdmin):
             self.message_user(request, " ".join(error.messages), messages.ERROR)
         except (InvalidIdentifier, InvalidLimit, InvalidOption) as error:
             self.message_user(request, capfirst(str(error)), messages.ERROR)
-        return redirect(back(request, Links(self.admin_site.name).to("limit")))
+        return redirect(back(request, self.links.to("limit")))
 
     def _hold(self, request: HttpRequest, key: str) -> str:
         length = LengthField().clean(request.POST.get("duration"))
@@ -121,7 +121,7 @@ class LimitAdmin(DurableAdmin):
 
         With `limit`, include only the keys to which that Limit row applies.
         """
-        holds, links = read_holds(self.using), Links(self.admin_site.name)
+        holds = read_holds(self.using)
         if holds and limit is not None:
             limits = read_limits(holds, self.using)
             holds = {key: until for key, until in holds.items() if limits[key].source == limit.key}
@@ -136,7 +136,7 @@ class LimitAdmin(DurableAdmin):
             )
             for key, until in holds.items()
         ]
-        urls = {name: links.to("limit", page=name) for name in ("hold", "lift")}
+        urls = {name: self.links.to("limit", page=name) for name in ("hold", "lift")}
         return {"holds": rows, "hold_urls": urls if may(request, "change_limit") else None}
 
     def save_model(self, request: HttpRequest, obj: Limit, form: Any, change: bool) -> None:
@@ -147,7 +147,7 @@ class LimitAdmin(DurableAdmin):
 
     def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
         """Show a limit's form, or redirect to the wildcard limit or the pause that applies to its key."""
-        key, links = unquote(object_id), Links(self.admin_site.name)
+        key, links = unquote(object_id), self.links
         if self.has_view_or_change_permission(request) and statements.is_storable(key):
             limit = read_limits([key], self.using)[key]
             if limit.is_limited and limit.source != key:
@@ -176,14 +176,14 @@ class LimitAdmin(DurableAdmin):
         return counts, sum(counts.values()) >= MAX_QUEUED
 
     def _link_to_runs(self, key: str, status: str) -> str:
-        return Links(self.admin_site.name).runs(status=status, q=f"limit:{key}")
+        return self.links.runs(status=status, q=f"limit:{key}")
 
     @admin.display(description=gettext_lazy("running"), ordering="running")
     def running(self, limit: Any) -> SafeString:
         used = limit.running if limit.max_running is None else _render_use(limit.running, limit.max_running)
         if limit.pattern:  # The list of runs can't be filtered by a pattern.
             return format_html("{} ({})", used, _("busiest key"))
-        return format_html('<a href="{}">{}</a>', self._link_to_runs(limit.key, "in_flight"), used)
+        return render_link(self._link_to_runs(limit.key, "in_flight"), used)
 
     @admin.display(description=gettext_lazy("rate"), ordering="starts")
     def starts(self, limit: Any) -> SafeString | str:

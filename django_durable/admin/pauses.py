@@ -2,26 +2,22 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django.contrib import messages
 from django.contrib.admin import AdminSite
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.template.response import TemplateResponse
 from django.utils.translation import gettext as _
 
 from django_durable import control, discovery
-from django_durable.admin.base import log_once, require
-from django_durable.admin.display import Links, ReasonsOnPage, back
+from django_durable.admin.base import log_once, render_page, require
+from django_durable.admin.display import Links, back, show_reasons
+from django_durable.admin.runs.sidebar import list_names
 from django_durable.database import routing
 from django_durable.exceptions import InvalidIdentifier, UnknownWorkflow
 from django_durable.models import WorkflowStatus
 from django_durable.models.pause import read_pauses
-from django_durable.registry import task_paths, workflows
+from django_durable.registry import workflows
 from django_durable.runs.reasons.waiting import describe_pause, explain_pause
-
-BUILT_IN = ("celery.", "django_durable.")  # the prefixes of the names that the project didn't declare
 
 
 def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
@@ -48,26 +44,12 @@ def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
             messages.success(request, text)
             return redirect(back(request, url))
     reasons = [explain_pause(pause) for pause in read_pauses(routing.current())]
-    names = _list_names()
     is_task = workflows.is_task(name)
-    context: dict[str, Any] = {
-        **site.each_context(request),
-        "title": _("Pause a task") if is_task else _("Pause a workflow or task"),
-        "url": url,
-        "name": name,
-        "is_task": is_task,
-        "names": names,
-        "reasons": ReasonsOnPage(links, may_pause=True).shown(reasons),
-        "durable_alias": routing.pinned(),
-    }
-    request.current_app = site.name
-    return TemplateResponse(request, "admin/durable/pauses.html", context)
-
-
-def _list_names() -> list[str]:
-    """Return the names of all workflows and tasks, the project's own first."""
-    names = {each.name for each in workflows} | task_paths
-    return sorted(names, key=lambda name: (name.startswith(BUILT_IN), name))
+    title = _("Pause a task") if is_task else _("Pause a workflow or task")
+    shown = show_reasons(reasons, links, may_pause=True)
+    return render_page(
+        request, site, "pauses", title, url=url, name=name, is_task=is_task, names=list_names(), reasons=shown
+    )
 
 
 def _describe_unknown(name: str) -> str:

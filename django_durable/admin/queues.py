@@ -21,11 +21,10 @@ from django_durable.admin.display import (
     MAX_COUNTED,
     NOTHING,
     LinkedCount,
-    Links,
-    ReasonsOnPage,
     back,
     chip,
     format_age,
+    show_reasons,
 )
 from django_durable.core.states import BACKLOG, Status
 from django_durable.database import routing
@@ -97,7 +96,7 @@ class QueueAdmin(DurableAdmin):
         if queue is None:
             raise Http404
         self.switch(request, name, self.get_queryset(request).filter(pk=queue.pk))
-        return redirect(back(request, Links(self.admin_site.name).to("queue", queue.pk)))
+        return redirect(back(request, self.links.to("queue", queue.pk)))
 
     def switch(self, request: HttpRequest, name: str, queues: QuerySet[Queue]) -> None:
         """Pause or unpause the queues, log the change in the admin history, and show a message.
@@ -133,11 +132,8 @@ class QueueAdmin(DurableAdmin):
         return deleted, counts, lacking, protected
 
     def get_fieldsets(self, request: HttpRequest, obj: Queue | None = None) -> Any:
-        described = (
-            DECLARED
-            if obj is not None and obj.code_owned
-            else gettext_lazy("Leave a field empty for no limit.")
-        )
+        is_declared = obj is not None and obj.code_owned
+        described = DECLARED if is_declared else _("Leave a field empty for no limit.")
         named = [] if obj else [(None, {"fields": ["name"]})]
         return [
             *named,
@@ -155,8 +151,8 @@ class QueueAdmin(DurableAdmin):
         queue = kwargs.get("obj")
         if queue is not None and may(request, "view_workflowstatus"):
             self.complete_rows(request, [queue])
-            links = Links(self.admin_site.name)
-            reasons = ReasonsOnPage(links, may_pause=False)  # The page has its own unpause button.
+            name, word = ("pause", _("Pause")) if queue.paused_at is None else ("unpause", _("Resume"))
+            switch = word, self.links.to("queue", queue.pk, page=name)
             context["durable"] = {
                 "state": self.state(queue),
                 "numbers": [
@@ -164,18 +160,14 @@ class QueueAdmin(DurableAdmin):
                     (_("Running"), self.running(queue)),
                     (_("Workers"), self.workers(queue)),
                 ],
-                "reasons": reasons.shown(why_queue_waits(queue.pk, self.using)),
+                # The page has its own unpause button.
+                "reasons": show_reasons(why_queue_waits(queue.pk, self.using), self.links, may_pause=False),
                 "left": count_stranded_runs(queue.pk, self.using).most_common(MAX_VERSIONS),
-                "switch": self._describe_switch(queue, links) if self.has_pause_permission(request) else None,
-                "runs": links.runs(queue=queue.pk),
-                "workers": links.to("executor", serves=queue.pk),
+                "switch": switch if self.has_pause_permission(request) else None,
+                "runs": self.links.runs(queue=queue.pk),
+                "workers": self.links.to("executor", serves=queue.pk),
             }
         return super().render_change_form(request, context, *args, **kwargs)
-
-    def _describe_switch(self, queue: Queue, links: Links) -> tuple[str, str]:
-        """Return the label and the URL of the pause or unpause button."""
-        name, word = ("pause", _("Pause")) if queue.paused_at is None else ("unpause", _("Resume"))
-        return word, links.to("queue", queue.pk, page=name)
 
     def save_model(self, request: HttpRequest, obj: Queue, form: Any, change: bool) -> None:
         """Save only the edited fields, so that a concurrent pause is not overwritten."""
@@ -211,14 +203,13 @@ class QueueAdmin(DurableAdmin):
         return self._render_count(queue, queue.load.running, Status.PENDING, use)
 
     def _render_count(self, queue: Queue, count: int, status: str, below: str) -> SafeString:
-        address = Links(self.admin_site.name).runs(status=status, queue=queue.name)
+        address = self.links.runs(status=status, queue=queue.name)
         link = LinkedCount(Tally.capped(count, MAX_COUNTED), address).link
         return format_html('{} <span class="durable-below">{}</span>', link, below)
 
     @admin.display(description=gettext_lazy("workers"))
     def workers(self, queue: Any) -> SafeString:
-        address = Links(self.admin_site.name).to("executor", serves=queue.name)
-        return LinkedCount(Tally(queue.worker_count), address).link
+        return LinkedCount(Tally(queue.worker_count), self.links.to("executor", serves=queue.name)).link
 
     @admin.display(description=gettext_lazy("limits"))
     def limits(self, queue: Queue) -> str:
@@ -250,13 +241,13 @@ def _group_fields(limits: list[str]) -> list[str | tuple[str, str]]:
 
 
 def _describe_limits(queue: Queue, limits: list[str]) -> str:
-    words = [_describe_limit(queue, name) for name in limits if getattr(queue, name) is not None]
+    """Return display text for those of the queue's concurrency and rate limits in `limits` that are set."""
+    words = []
+    for name in limits:
+        if (count := getattr(queue, name)) is None:
+            continue
+        if name in PERIODS:
+            words.append(format_rate(count, getattr(queue, PERIODS[name])))
+        else:
+            words.append(SHORT_FORMS[name.removeprefix("partition_")] % {"count": count})
     return ", ".join(words)
-
-
-def _describe_limit(queue: Queue, limit: str) -> str:
-    """Return display text for the queue's concurrency or rate limit in the field named `limit`."""
-    count = getattr(queue, limit)
-    if limit in PERIODS:
-        return format_rate(count, getattr(queue, PERIODS[limit]))
-    return str(SHORT_FORMS.get(limit.removeprefix("partition_"), f"{limit}: %(count)s")) % {"count": count}

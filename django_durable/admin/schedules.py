@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Any
 from django import forms
 from django.contrib import admin, messages
 from django.contrib.admin.utils import unquote
-from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
@@ -24,7 +23,7 @@ from django.views.decorators.http import require_POST
 
 from django_durable import schedules
 from django_durable.admin.base import DurableAdmin, log, may, require
-from django_durable.admin.display import NOTHING, Links, ago, chip, moment, run_chip
+from django_durable.admin.display import NOTHING, ago, chip, moment, render_link, run_chip
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import DurableError
@@ -92,7 +91,7 @@ class ScheduleForm(Form):
                     self.set()
                     transaction.set_rollback(True, using=routing.current())
             except (DurableError, TypeError) as refusal:
-                self.add_error(None, ValidationError(str(refusal)))
+                self.add_error(None, str(refusal))
 
     def _call(self) -> tuple[Any, Any]:
         """Return the (args, kwargs) for the scheduled workflow: the stored args and the form's kwargs.
@@ -168,7 +167,7 @@ class ScheduleAdmin(DurableAdmin):
         if row is None:
             raise Http404
         action(self, request, [row])
-        return redirect(Links(self.admin_site.name).to("schedule", row.pk))
+        return redirect(self.links.to("schedule", row.pk))
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
         rows: QuerySet[Any] = super().get_queryset(request).annotate(latest_id=select_last_outcome("pk"))
@@ -177,16 +176,15 @@ class ScheduleAdmin(DurableAdmin):
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
         """Set `latest` on each schedule to its newest finished run, or None."""
         runs = WorkflowStatus.objects.using(self.using).only("status", "completed_at", "deadline")
-        found = runs.annotate(clock=ClockTimestamp()).in_bulk(
-            [row.latest_id for row in rows if row.latest_id]
-        )
+        ids = [row.latest_id for row in rows if row.latest_id]
+        found = runs.annotate(clock=ClockTimestamp()).in_bulk(ids)
         for row in rows:
             row.latest = found.get(row.latest_id)
 
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        row, links = kwargs.get("obj"), Links(self.admin_site.name)
+        row, links = kwargs.get("obj"), self.links
         if row is not None:
             self.complete_rows(request, [row])
             switch = ("pause", _("Pause")) if row.paused_at is None else ("resume", _("Resume"))
@@ -210,13 +208,10 @@ class ScheduleAdmin(DurableAdmin):
     def get_fieldsets(self, request: HttpRequest, obj: Schedule | None = None) -> Any:
         if obj is None:
             return [(None, {"fields": ["name", *EDITED]})]
-        stored = Payload(obj.input, len(obj.input), obj.serialization).decode().parse()
+        stored = Payload.from_text(obj.input, obj.serialization).decode().parse()
         fields = [name for name in EDITED if name != "arguments"]
-        if (
-            self.has_change_permission(request, obj)
-            and may(request, "view_payload")
-            and isinstance(stored, dict)
-        ):
+        may_edit = self.has_change_permission(request, obj) and may(request, "view_payload")
+        if may_edit and isinstance(stored, dict):
             fields.insert(1, "redacted_arguments" if is_redacted(stored, obj.workflow) else "arguments")
         return [
             (None, {"fields": FOUND, "description": DECLARED if obj.code_owned else ""}),
@@ -231,7 +226,7 @@ class ScheduleAdmin(DurableAdmin):
 
     @admin.display(description=gettext_lazy("Arguments"))
     def redacted_arguments(self, row: Schedule) -> str:
-        return Payload(row.input, len(row.input), row.serialization).format_arguments(row.workflow)
+        return Payload.from_text(row.input, row.serialization).format_arguments(row.workflow)
 
     @admin.display(description=gettext_lazy("state"))
     def state(self, row: Schedule) -> SafeString:
@@ -255,10 +250,8 @@ class ScheduleAdmin(DurableAdmin):
         run = row.latest
         if run is None:
             return NOTHING
-        address, time = Links(self.admin_site.name).run(run.pk), ago(run.completed_at, run.clock)
-        return format_html(
-            '<a href="{}">{}</a><span class="durable-below">{}</span>', address, run_chip(run), time
-        )
+        link = render_link(self.links.run(run.pk), run_chip(run))
+        return format_html('{}<span class="durable-below">{}</span>', link, ago(run.completed_at, run.clock))
 
     @admin.display(description=gettext_lazy("when"))
     def when(self, row: Schedule) -> str:
@@ -279,8 +272,7 @@ class ScheduleAdmin(DurableAdmin):
 
     @admin.display(description=gettext_lazy("runs"))
     def runs(self, row: Schedule) -> SafeString:
-        address = Links(self.admin_site.name).runs(schedule=row.name)
-        return format_html('<a href="{}">{}</a>', address, _("View runs"))
+        return render_link(self.links.runs(schedule=row.name), _("View runs"))
 
 
 def _render_in_its_zone(time: datetime) -> SafeString | str:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from bisect import bisect_left, insort
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from enum import IntEnum
@@ -87,6 +87,30 @@ TITLES = {
     SET_EVENT: gettext_lazy("Set event"),
     WRITE_STREAM: gettext_lazy("Write to stream"),
     CLOSE_STREAM: gettext_lazy("Close stream"),
+}
+EVENTS = {
+    "cancel": gettext_lazy("Cancelled"),
+    "retry": gettext_lazy("Retried"),
+    "retry_now": gettext_lazy("Retried without waiting"),
+    "resume": gettext_lazy("Resumed"),
+    "rewind": gettext_lazy("Rewound"),
+    "start_now": gettext_lazy("Started early"),
+    "accept": gettext_lazy("Accepted the new arguments of %(step)s"),
+    "fork": gettext_lazy("Forked from step %(step)s as"),
+    "again": gettext_lazy("Started again with edited arguments as"),
+    "edited": gettext_lazy("Started with the edited arguments of"),
+    "send": gettext_lazy("Sent a message on topic '%(topic)s'"),
+    "approve": gettext_lazy("Approved %(tool)s"),
+    "reject": gettext_lazy("Rejected %(tool)s"),
+    "recover": gettext_lazy("Queued again after losing its worker %(worker)s"),
+    "interrupt": gettext_lazy("Interrupted by a shutdown, a pause or an outage"),
+    "park": gettext_lazy("Quarantined after losing its worker %(worker)s"),
+    "other_arguments": gettext_lazy(
+        "Step %(step)s got the record of a call with other arguments, so work may have been skipped"
+    ),
+    "ended_early": gettext_lazy(
+        "Ended without reaching step %(step)s of its history, so work may be missing"
+    ),
 }
 # pydantic-ai names its steps after the agent, the toolset and the operation.
 TOOL_CALL = re.compile(r"(?P<agent>.+?)__.+\.call_tool:(?P<tool>.+)")
@@ -189,6 +213,7 @@ class History:
         self.now, self.created_at = to_utc(run.clock), to_utc(run.created_at)
         self.end = to_utc(run.completed_at or run.clock)
         self.claimed_at = run.started_at and to_utc(run.started_at)
+        self.activity, self.failed_attempts = _read_entries(run.activity), _read_entries(run.failed_attempts)
         # continue_as_new() deletes the history. A fork copies this header from its original.
         restarted_at = parse_time(run.headers.get(RESTARTED_AT_HEADER))
         self.restarted_at = restarted_at if restarted_at and restarted_at > self.created_at else None
@@ -434,14 +459,6 @@ class History:
         return {number: (topic, to_utc(sent_at)) for number, topic, sent_at in rows}
 
     @cached_property
-    def activity(self) -> list[dict[str, Any]]:
-        return _read_entries(self.run.activity)
-
-    @cached_property
-    def failed_attempts(self) -> list[dict[str, Any]]:
-        return _read_entries(self.run.failed_attempts)
-
-    @cached_property
     def _claims(self) -> list[datetime]:
         """Return the times at which workers claimed the run, oldest first.
 
@@ -566,14 +583,26 @@ def describe_call(name: str) -> tuple[str, str]:
     return name, ""
 
 
+def describe_event(entry: Mapping[str, Any]) -> str:
+    """Return the display text for an entry in a run's activity log, such as "Retried".
+
+    Some texts, such as "Forked from step 3 as", expect the caller to append the id of another run.
+    """
+    event = str(entry.get("event"))
+    if event == "send" and not entry.get("topic"):
+        return _("Sent a message")
+    words = {key: entry.get(key) or "" for key in ("step", "topic", "tool", "worker")}
+    if event == "fork" and not words["step"]:
+        return _("Forked with its whole history as")
+    return str(EVENTS[event] % words) if event in EVENTS else event
+
+
 def parse_batch_position(output: Payload | None) -> BatchPosition | None:
     """Parse the stored progress of an `in_batches()` call. Return None if it is invalid."""
     state = output.parse() if output else None
-    return (
-        BatchPosition(**state)
-        if isinstance(state, dict) and state.keys() == set(BatchPosition._fields)
-        else None
-    )
+    if isinstance(state, dict) and state.keys() == set(BatchPosition._fields):
+        return BatchPosition(**state)
+    return None
 
 
 def read_percent(run: WorkflowStatus) -> int | None:

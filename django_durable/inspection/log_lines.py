@@ -33,8 +33,7 @@ def read_log(run: WorkflowStatus, using: str) -> RunLog:
 
 
 def _read_line(entry: StreamEntry, workflow: str) -> ShownLine:
-    stored = entry.value or ""
-    payload = Payload(stored, len(stored), entry.serialization).decode()
+    payload = Payload.from_text(entry.value or "", entry.serialization).decode()
     match payload.parse():
         case [str(level), str() | None as step, str(text)]:
             shown = redact_failure(Failure(level, text, ""), workflow, step)

@@ -27,9 +27,6 @@ from django_durable.exceptions.messages import escape_controls, first_line
 from django_durable.management.output import exit_on_broken_pipe, table
 from django_durable.models import Queue
 
-NOT_MIGRATED = (
-    "the database {!r} isn't migrated for django_durable ({} is missing): run `manage.py migrate{}`"
-)
 # The options that Django gives every command. The first kind takes the next argument as its value.
 DJANGO_OPTION = re.compile(r"--settings|--pythonpath|--verbosity|-v")
 DJANGO_FLAG = re.compile(
@@ -84,13 +81,13 @@ def chosen(given: str | None) -> Iterator[str]:
     except ImproperlyConfigured as error:
         raise CommandError(str(error)) from None
     except (DatabaseError, InterfaceError) as error:
-        hint = _suggest_migrate(given or routing.current()) if get_sqlstate(error) in OLD_TABLES else ""
+        hint = f"; {suggest_migrate(given or routing.current())}" if get_sqlstate(error) in OLD_TABLES else ""
         raise CommandError(f"database error: {first_line(error)}{hint}") from None
 
 
-def _suggest_migrate(alias: str) -> str:
+def suggest_migrate(alias: str) -> str:
     where = "" if alias == DEFAULT_DB_ALIAS else f" --database {alias}"
-    return f"; run `manage.py migrate{where}`"
+    return f"run `manage.py migrate{where}`"
 
 
 def _put_django_options_first(arguments: Sequence[str]) -> list[str]:

@@ -19,6 +19,7 @@ from django_durable.inspection.history import (
     History,
     RunCall,
     describe_call,
+    describe_event,
     parse_batch_position,
     read_percent,
     round_wait,
@@ -28,11 +29,10 @@ from django_durable.inspection.log_lines import RunLog, read_log
 from django_durable.inspection.payloads import Payload, Retries, parse_retries
 from django_durable.management.arguments import format_age, format_instant
 from django_durable.management.output import pluralize, printable, table
-from django_durable.models import Executor, WorkflowStatus
+from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads.errors import Failure, restore, root_cause, summary
 from django_durable.payloads.redaction import redacted_failure
-from django_durable.runs.checkpoints import BatchPosition
 from django_durable.runs.commands import list_follow_ups
 from django_durable.runs.headers import read_keep, read_row_keys
 from django_durable.runs.reasons.causes import (
@@ -52,19 +52,12 @@ MAX_STEPS = 50
 MILLISECOND = timedelta(milliseconds=1)
 QUEUE_COLUMNS = ("queue", "backlog", "oldest", "running", "limit", "workers", "why the first run is waiting")
 STATUS_NAMES: dict[Any, str] = {**LABELS, RETRYING: "Retrying", TIMED_OUT: "Timed out"}
-WARNINGS = {  # by the event in a run's activity
-    "other_arguments": (
-        "Step {} got the record of a call with other arguments, so work may have been skipped."
-    ),
-    "ended_early": "It ended without reaching step {} of its history, so work may be missing.",
-    "interrupt": "It was interrupted by a shutdown, a pause or an outage.",
-}
-MOMENTS = {"enqueued": "created_at", "started": "started_at", "ended": "completed_at"}
+WARNINGS = ("other_arguments", "ended_early", "interrupt")  # the events in a run's activity that are shown
 
 
 def summarize_run(run: WorkflowStatus) -> dict[str, Any]:
     """Return a run's main fields as a dict, for a command's JSON output."""
-    moments = {name: getattr(run, column) for name, column in MOMENTS.items()}
+    moments = {"enqueued": run.created_at, "started": run.started_at, "ended": run.completed_at}
     return {
         "id": run.pk,
         "name": run.name,
@@ -104,8 +97,8 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
         yield printable(f"{label}: {worker or f'{worker_id} (no longer running)'}")
     yield from _format_crashes(history)
     for entry in history.activity:
-        if warning := WARNINGS.get(str(entry.get("event"))):
-            yield printable(warning.format(entry.get("step")))
+        if entry.get("event") in WARNINGS:
+            yield printable(f"{describe_event(entry)}.")
     yield from _format_reasons(reasons)
     if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
         yield f"progress: {percent} %"
@@ -200,38 +193,27 @@ def _read_retries(history: History) -> dict[int, Retries]:
     numbers = [-call.number for call in history.calls[-MAX_STEPS:] if call.name == RETRIES]
     records = history.stored_steps.filter(step__in=numbers)
     return {
-        -step: parse_retries(Payload(text, len(text)) if text else None, failures, history.run.name)
+        -step: parse_retries(Payload.from_text(text or ""), failures, history.run.name)
         for step, failures, text in records.order_by("-step").values_list("step", "attempts", "output")
-    }
-
-
-def _read_positions(history: History, numbers: list[int]) -> dict[int, BatchPosition | None]:
-    records = history.stored_steps.filter(step__in=numbers)
-    return {
-        step: parse_batch_position(Payload(text, len(text)) if text else None)
-        for step, text in records.values_list("step", "output")
     }
 
 
 def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[str]:
     """Yield the lines of a table of a run's latest steps, sleeps, waits and child runs."""
     calls = history.calls[-MAX_STEPS:]
-    failed = [call.record.step for call in calls if call.record and call.failed]
-    errors = dict(history.stored_steps.filter(step__in=failed).values_list("step", "error"))
-    positions = _read_positions(
-        history, [call.number for call in calls if call.name.startswith(BATCH_POSITION)]
-    )
-    runs = WorkflowStatus.objects.using(history.using).filter(
-        pk__in=[call.child for call in calls if call.child]
-    )
-    children = {child.pk: child for child in runs.only("name", "status", "completed_at")}
+    records = [call.record for call in calls if call.record]
+    # Only errors and the progress of batches are shown. Other results may be large.
+    wanted = [record.step for record in records if record.failed or record.name.startswith(BATCH_POSITION)]
+    stored = {row.step: row for row in history.stored_steps.filter(step__in=wanted)}
+    runs = WorkflowStatus.objects.using(history.using).only("name", "status", "completed_at")
+    children = runs.in_bulk([call.child for call in calls if call.child])
     rows = []
     for call in calls:
         if call.child in children:
             rows.append(_format_child(call, children[call.child], history))
         else:
-            error = errors.get(call.record.step) if call.record else None
-            rows.append(_format_call(call, error, positions.get(call.number), retrying, history))
+            row = stored.get(call.record.step) if call.record else None
+            rows.append(_format_call(call, row, retrying, history))
     if rows:
         yield ""
         yield from table(("step", "name", "duration", "result"), rows)
@@ -240,18 +222,15 @@ def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[st
 
 
 def _format_call(
-    call: RunCall,
-    error: str | None,
-    position: BatchPosition | None,
-    retrying: dict[int, Retries],
-    history: History,
+    call: RunCall, stored: StepOutput | None, retrying: dict[int, Retries], history: History
 ) -> tuple[object, ...]:
+    position = parse_batch_position(Payload.from_text(stored.output or "")) if stored else None
     name = " ".join(filter(None, [*describe_call(call.name), call.topic]))
     took = (call.end or history.end) - call.begin
     if call.end is None or (position and not position.is_done):
         result = "interrupted" if history.run.completed_at else "in progress"
-    elif error is not None:
-        result = format_error_type(root_cause(error).type)
+    elif call.failed and stored and stored.error is not None:
+        result = format_error_type(root_cause(stored.error).type)
     elif call.record and call.retries and call.retries.attempts >= call.record.attempts:
         result = "failed, retried"  # Each attempt of a Celery task is a step of its own.
     else:
@@ -280,10 +259,10 @@ def _format_duration(span: timedelta) -> str:
 
 
 def _format_payloads(run: WorkflowStatus) -> Iterator[str]:
-    given = Payload(run.input, len(run.input), run.serialization).format_arguments(run.name)
+    given = Payload.from_text(run.input, run.serialization).format_arguments(run.name)
     yield f"input: {_shorten(given or 'no arguments')}"
     if run.output is not None:
-        output = Payload(run.output, len(run.output), run.serialization)
+        output = Payload.from_text(run.output, run.serialization)
         yield f"output: {_shorten(output.format_output(run.name))}"
 
 

@@ -52,23 +52,18 @@ def _line(cells: Sequence[str], widths: Sequence[int], numeric: Sequence[bool]) 
 
 def _width(text: str) -> int:
     """Return the text's width in a terminal, where a character takes zero, one or two columns."""
-    return sum(_columns(char) for char in text)
-
-
-def _columns(char: str) -> int:
-    if unicodedata.combining(char):
-        return 0
-    return 2 if unicodedata.east_asian_width(char) in "WF" else 1
+    spacing = (char for char in text if not unicodedata.combining(char))
+    return sum(2 if unicodedata.east_asian_width(char) in "WF" else 1 for char in spacing)
 
 
 class ProgressBar:
     """A progress bar that redraws one line of the terminal, and clears the line at the end."""
 
-    def __init__(self, total: int, out: Any, *, shown_after: float = SHOWN_AFTER) -> None:
+    def __init__(self, total: int, out: Any) -> None:
         self.total = total
         self.done = 0
         self._out = out
-        self._starts_at = time.monotonic() + shown_after
+        self._starts_at = time.monotonic() + SHOWN_AFTER
         self._is_shown = False
 
     def __enter__(self) -> ProgressBar:
@@ -103,12 +98,7 @@ def exit_on_broken_pipe() -> Iterator[None]:
         yield
         sys.stdout.flush()
     except BrokenPipeError:
-        _write_to_nobody()
+        # Redirect stdout to the null device, so that the flush at exit doesn't fail too.
+        with open(os.devnull, "wb") as nowhere:
+            os.dup2(nowhere.fileno(), sys.stdout.fileno())
         sys.exit(READER_GONE)
-
-
-def _write_to_nobody() -> None:
-    """After a broken pipe, redirect stdout to the null device, so that the flush at exit doesn't fail too."""
-    nowhere = os.open(os.devnull, os.O_WRONLY)
-    os.dup2(nowhere, sys.stdout.fileno())
-    os.close(nowhere)

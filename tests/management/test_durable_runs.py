@@ -17,7 +17,7 @@ from django_durable import Status, control, recv, send, sleep, step, workflow
 from django_durable.exceptions import TransitionRefused
 from django_durable.models import Event, StepOutput, WorkflowStatus
 from django_durable.testing import drain, shift
-from tests.admin.runs import back_off, run_in
+from tests.admin.runs import altered, back_off, run_in
 from tests.support.commands import command
 
 pytestmark = pytest.mark.django_db
@@ -50,6 +50,14 @@ def test_durable_runs_list_shows_the_newest_runs_first_and_accepts_filters(bill)
     assert (found["id"], found["status"]) == (failed.id, "ERROR")
     assert command("list", "--until", "1h") == "No matching runs.\n"
     assert command("list", "--attribute", "tenant=blue") == "No matching runs.\n"
+
+
+def test_durable_runs_show_prints_the_warnings_in_the_activity_of_a_run():
+    activity = [{"event": "ended_early", "step": 3}, {"event": "interrupt"}, {"event": "retry"}]
+    told = command("show", altered(run_in(), activity=activity).pk)
+    assert "Ended without reaching step 3 of its history, so work may be missing.\n" in told
+    assert "Interrupted by a shutdown, a pause or an outage.\n" in told
+    assert "Retried" not in told
 
 
 def test_durable_runs_show_prints_the_steps_and_error_of_a_run(bill):

@@ -9,6 +9,7 @@ from argparse import ArgumentTypeError
 from contextlib import suppress
 from datetime import timedelta
 from io import StringIO
+from unittest.mock import patch
 
 import pytest
 from django.core.management import CommandError, call_command, load_command_class
@@ -170,7 +171,7 @@ class Screen(StringIO):
 
 def test_a_slow_command_shows_a_progress_bar_and_clears_it_at_the_end():
     screen = Screen()
-    with ProgressBar(400, screen, shown_after=0) as progress:
+    with patch("django_durable.management.output.SHOWN_AFTER", 0), ProgressBar(400, screen) as progress:
         progress.advance(100)
     assert screen.getvalue() == f"\r[{'#' * 7}{'.' * 23}]  25%  100 of 400\r\x1b[K"
     with ProgressBar(400, screen := Screen()) as progress:

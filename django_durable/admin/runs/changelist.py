@@ -33,6 +33,7 @@ from django_durable.admin.display import (
     format_age,
     length,
     moment,
+    render_link,
     short,
     status_chip,
     undo_chip,
@@ -324,10 +325,10 @@ class ListRows:
             )
         if run.parent_id:
             text = self.gettext("child of %(run)s") % {"run": short(run.parent_id)}
-            parts.append(format_html('<a href="{}">{}</a>', self.links.run(run.parent_id), text))
+            parts.append(render_link(self.links.run(run.parent_id), text))
         for key in (run.row_keys or ())[:MAX_LINKED]:
             address = self.row_pages.find_url(key) or self.links.runs(about=key)
-            parts.append(format_html('<a href="{}">{}</a>', address, key))
+            parts.append(render_link(address, key))
         return SafeString(f'<span class="durable-below durable-context">{" ".join(parts)}</span>')
 
     def _list_notes(self, run: ListedRun, facts: RunFacts) -> list[str]:
@@ -390,16 +391,12 @@ class ListRows:
         """Describe where a run is executing, as "Step <name> on <worker>" or "After <name> on <worker>"."""
         # Each is [step number, name, ...]. `running` is from the worker's heartbeat, `last` from the history.
         if running and (last is None or running[0] > last[0]):
-            return gettext("Step %(step)s on %(worker)s") % {
-                "step": describe_call(running[1])[0],
-                "worker": worker,
-            }
-        if last:
-            return gettext("After %(step)s on %(worker)s") % {
-                "step": describe_call(last[1])[0],
-                "worker": worker,
-            }
-        return gettext("On %(worker)s") % {"worker": worker}
+            text, step = gettext("Step %(step)s on %(worker)s"), running[1]
+        elif last:
+            text, step = gettext("After %(step)s on %(worker)s"), last[1]
+        else:
+            return gettext("On %(worker)s") % {"worker": worker}
+        return text % {"step": describe_call(step)[0], "worker": worker}
 
     def _format_arguments(self, run: ListedRun) -> str:
         """Format the arguments and the attributes as `name=value`, which is what the search accepts."""
@@ -407,9 +404,7 @@ class ListRows:
             return ""
         stored, attributes = run.input_start, run.shown_attributes
         is_whole = len(stored) < LONGEST_INPUT
-        arguments = (
-            Payload(stored, len(stored), run.serialization).list_arguments(run.name) if is_whole else []
-        )
+        arguments = Payload.from_text(stored, run.serialization).list_arguments(run.name) if is_whole else []
         given = [*arguments, *((name, format_value(value)) for name, value in attributes.items())]
         return _shorten(", ".join(f"{name}={text}" for name, text in dict.fromkeys(given) if name))
 
@@ -419,13 +414,13 @@ class ListRows:
         Return "" if the user can do none of these to the run.
         """
         if (run.wait_topic or "").startswith(APPROVAL_TOPIC):
-            return _render_link(self.links.run(run.pk), gettext("Review"), run)
+            return _render_link_button(self.links.run(run.pk), gettext("Review"), run)
         command = find_next_command(facts, self.commands) or self.commands.get("cancel")
         if command is None or not command.allows(facts):
             return ""
         address = self.links.to("workflowstatus", run.pk, command.name, page="do", list=self.query)
         if command.asks:
-            return _render_link(address, f"{self.name_command(command.name)}…", run)
+            return _render_link_button(address, f"{self.name_command(command.name)}…", run)
         button = (
             '<button class="durable-button durable-small" formaction="{0}" aria-label="{1} {2}">{1}</button>'
         )
@@ -440,6 +435,6 @@ def _measure_wait(run: ListedRun, first_start: datetime) -> timedelta | None:
     return None if has_restarted or run.first_step in WAITS or due > first_start else first_start - due
 
 
-def _render_link(address: str, label: str, run: ListedRun) -> SafeString:
+def _render_link_button(address: str, label: str, run: ListedRun) -> SafeString:
     link = '<a class="durable-button durable-small" href="{}" aria-label="{} {}">{}</a>'
     return format_html(link, address, label.rstrip("…"), run.pk, label)

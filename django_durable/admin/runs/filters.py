@@ -120,25 +120,20 @@ def calls_to_approve(run: WorkflowStatus, using: str) -> list[OpenApproval]:
     """Return the run's tool calls that have not been approved or denied yet."""
     events = Event.objects.using(using).filter(workflow_id=run.pk, key=APPROVAL_EVENT)
     event = events.first() if run.status == Status.WAITING else None
-    calls = Payload(event.value, len(event.value), event.serialization).decode().parse() if event else None
+    calls = Payload.from_text(event.value, event.serialization).decode().parse() if event else None
     if not isinstance(calls, list) or any(
         not isinstance(call, dict) or call.keys() != KEYS for call in calls
     ):
         return []  # The project uses this event key for something else.
     sent = Message.objects.using(using).filter(workflow_id=run.pk, consumed_step__isnull=True)
     answered = set(sent.values_list("topic", flat=True))
-    by_topic = [(f"{APPROVAL_EVENT} {call['id']}", call) for call in calls]
-    return [
-        OpenApproval(
-            topic, call["tool"], _text(redacted(call["arguments"], run.name, "output", APPROVAL_EVENT))
-        )
-        for topic, call in by_topic
-        if topic not in answered
-    ]
-
-
-def _text(arguments: Any) -> str:
-    return json.dumps(arguments, ensure_ascii=False) if arguments else ""
+    approvals = []
+    for call in calls:
+        if (topic := f"{APPROVAL_EVENT} {call['id']}") not in answered:
+            arguments = redacted(call["arguments"], run.name, "output", APPROVAL_EVENT)
+            text = json.dumps(arguments, ensure_ascii=False) if arguments else ""
+            approvals.append(OpenApproval(topic, call["tool"], text))
+    return approvals
 
 
 @dataclass(frozen=True, slots=True)

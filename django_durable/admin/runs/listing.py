@@ -12,7 +12,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.base import ReadOnlyAdmin, may
-from django_durable.admin.display import Links, render_name, short, with_query
+from django_durable.admin.display import render_name, short, with_query
 from django_durable.admin.runs.pagination import BoundedPaginator
 from django_durable.admin.runs.sidebar import RUN_FILTERS
 from django_durable.core.states import EXTRA_ATTEMPT, RETRYING, SOURCES, find_status
@@ -99,7 +99,7 @@ class RunListAdmin(ReadOnlyAdmin):
                 (command.label, self.question_url(request, command, context["cl"].shown_search))
                 for command in COMMANDS.values()
                 if may(request, command.permission)
-                and _applies_to_list(command, request.GET.get("status", ""), context["cl"].shown_search)
+                and _applies_to_list(command, status, context["cl"].shown_search)
             ]
         return response
 
@@ -111,7 +111,7 @@ class RunListAdmin(ReadOnlyAdmin):
         filters = request.GET.copy()
         if search:
             filters["q"] = search
-        address = Links(self.admin_site.name).to("workflowstatus", command.name, page="ask")
+        address = self.links.to("workflowstatus", command.name, page="ask")
         return with_query(address, filters.urlencode())
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
@@ -121,12 +121,8 @@ class RunListAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("run"))
     def run(self, run: WorkflowStatus) -> SafeString:
-        return format_html(
-            '{}<code class="durable-below" title="{}">{}</code>',
-            render_name(run.name),
-            run.id,
-            short(run.id),
-        )
+        markup = '{}<code class="durable-below" title="{}">{}</code>'
+        return format_html(markup, render_name(run.name), run.id, short(run.id))
 
     @admin.display(description=_("status"))
     def status_label(self, run: ListedRun) -> str:

@@ -12,10 +12,9 @@ from django.db import router
 from django.db.models import Model
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
-from django.utils.html import format_html
 
 from django_durable.admin.base import find_database_problem, may
-from django_durable.admin.display import Links, explain, moment, run_chip, short
+from django_durable.admin.display import Links, explain, moment, render_link, run_chip, short
 from django_durable.database import routing
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
@@ -104,7 +103,7 @@ def link_to_row(site: AdminSite, request: HttpRequest, key: str) -> str:
         or not model_admin.has_view_or_change_permission(request, row)
     ):
         return key
-    return format_html('<a href="{}">{}</a>', _reverse_page(site, model, pk), row)
+    return render_link(_reverse_page(site, model, pk), row)
 
 
 class RowPages:

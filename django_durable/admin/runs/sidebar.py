@@ -56,11 +56,15 @@ def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
     return ((name, name) for (name,) in rows)
 
 
-def _list_workflows(request: HttpRequest) -> Iterable[tuple[str, Any]]:
+def list_names() -> list[str]:
+    """Return the names of all workflows and tasks, the project's own first."""
     from django_durable.inspection.search import list_workflow_names
 
-    names = sorted(list_workflow_names(), key=lambda name: (name.startswith(INTERNAL), name))
-    return ((name, render_name(name)) for name in names)
+    return sorted(list_workflow_names(), key=lambda name: (name.startswith(INTERNAL), name))
+
+
+def _list_workflows(request: HttpRequest) -> Iterable[tuple[str, Any]]:
+    return ((name, render_name(name)) for name in list_names())
 
 
 def _list_errors(request: HttpRequest) -> Iterable[tuple[str, Any]]:

@@ -343,16 +343,14 @@ class Steps:
         detail = self._find_awaited("message") or self._find_awaited("event") or ""
         has_open_row = any(row.is_in_progress and row.kind != "child" for row in rows)
         have_calls_ended = all(call.end for call in history.calls)
-        if status == Status.PENDING:
-            if has_open_row:
-                return None
+        kind, bar, note = "wait", "waiting", ""
+        if status == Status.PENDING and not has_open_row:
             title, kind, bar = _("Running"), "step", "open"
             begin = max(begin, history.claimed_at or begin)
             note = _("A step is recorded when it finishes.")
         elif status == Status.WAITING and not self.run.wait_topic:
             if has_open_row:
                 return None
-            kind, bar, note = "wait", "waiting", ""
             woken_at = to_utc(self.run.wake_at or history.now)
             if woken_at <= history.now:
                 title, begin = _("Queued"), max(begin, woken_at)
@@ -364,7 +362,6 @@ class Steps:
         elif status == Status.WAITING:
             if not (title := self._name_unrecorded_wait(rows) or ""):
                 return None
-            kind, bar, note = "wait", "waiting", ""
             begin = begin if history.records else history.claimed_at or begin
         elif status == PARKED:
             title, kind, bar = _("Never finished"), "step", "bad"
@@ -372,14 +369,14 @@ class Steps:
             if history.fatal_step:
                 title, note = describe_call(history.fatal_step)[0], title
         elif status == Status.CANCELLED and history.wait_topic and have_calls_ended:
-            title, kind, bar = self._name_unrecorded_wait([]) or "", "wait", "wait"
+            title, bar = self._name_unrecorded_wait([]) or "", "wait"
             note = _("The run was still waiting when it timed out or was cancelled.")
         elif status == Status.CANCELLED and rows and have_calls_ended:
-            title, kind, bar = _("Interrupted"), "wait", "wait"
+            title, bar = _("Interrupted"), "wait"
             note = _("Nothing more had been recorded when the run was cancelled.")
         elif status in (Status.ENQUEUED, Status.DELAYED) and rows:
-            title, kind, bar = _("Queued") if status == Status.ENQUEUED else _("Delayed"), "wait", "waiting"
-            begin, note = max(begin, to_utc(self.run.updated_at)), ""
+            title = _("Queued") if status == Status.ENQUEUED else _("Delayed")
+            begin = max(begin, to_utc(self.run.updated_at))
         else:
             return None
         begin = min(begin, history.end)

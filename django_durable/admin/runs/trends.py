@@ -7,11 +7,10 @@ from typing import Any
 from django.contrib.admin import AdminSite
 from django.db import OperationalError, transaction
 from django.http import HttpRequest, HttpResponse
-from django.template.response import TemplateResponse
 from django.utils.translation import gettext as _
 
 from django_durable import discovery
-from django_durable.admin.base import may, require, switch
+from django_durable.admin.base import may, render_page, require, switch
 from django_durable.admin.display import Links, render_name
 from django_durable.admin.runs.filters import SPANS
 from django_durable.database import routing, statements
@@ -43,31 +42,25 @@ def trends_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
     require(request, "view_workflowstatus")
     discovery.import_available()
     period = request.GET["period"] if request.GET.get("period") in PERIODS else "day"
-    context = {
-        **site.each_context(request),
-        "title": _("Trends"),
+    context: dict[str, Any] = {
         "period": period,
         "periods": [(name, SPANS[name][1]) for name in PERIODS],
-        "durable_alias": routing.pinned(),
         "durable_databases": switch(f"{request.path}?period={period}"),
     }
     if (report := _collect_in_time(period, routing.current())) is not None:
         links = Links(site.name)
-        tables = [
-            (_("Tasks and workflows"), [_build_row(row, "name", report, links) for row in report["jobs"]])
-        ]
+        jobs = [_build_row(row, "name", report, links) for row in report["jobs"]]
+        tables = [(_("Tasks and workflows"), jobs)]
         if may(request, "view_queue"):
-            tables.append(
-                (_("Queues"), [_build_row(row, "queue", report, links) for row in report["queues"]])
-            )
+            queues = [_build_row(row, "queue", report, links) for row in report["queues"]]
+            tables.append((_("Queues"), queues))
         context |= {
             "columns": COLUMNS.values(),
             "tables": tables,
             "caveats": list(list_caveats(report)),
             "legend": LEGEND,
         }
-    request.current_app = site.name
-    return TemplateResponse(request, "admin/durable/trends.html", context)
+    return render_page(request, site, "trends", _("Trends"), **context)
 
 
 def _collect_in_time(period: str, using: str) -> dict[str, Any] | None:

@@ -114,7 +114,7 @@ def _wait_for_result(run: Handle, wait: timedelta | bool) -> Any:
 
 def _format_result(run: Handle, result: Any) -> str:
     if redacts() and (record := run.record).output is not None:
-        stored = Payload(record.output, len(record.output), record.serialization)
+        stored = Payload.from_text(record.output, record.serialization)
         text = stored.dump_output(record.name)
         if json.loads(text) != stored.decode().parse():  # Something was hidden.
             return text
@@ -135,11 +135,8 @@ def _list_annotated_types(function: Callable[..., Any], name: str) -> set[str]:
     parameter = get_signature(function).parameters.get(name)
     if parameter is None or parameter.annotation is parameter.empty:
         return set()
-    text = (
-        parameter.annotation
-        if isinstance(parameter.annotation, str)
-        else formatannotation(parameter.annotation)
-    )
+    annotation = parameter.annotation
+    text = annotation if isinstance(annotation, str) else formatannotation(annotation)
     return set(re.findall(r"\w+", text.replace("Optional", "None"))) - {"typing", "Union"}
 
 
@@ -149,11 +146,8 @@ def _find_surprise(name: str, text: str, value: Any) -> str | None:
         return f"passes the string {text!r}; did you mean {name}={PYTHON_CONSTANTS[text]}?"
     if value == text and text.lstrip().startswith(("[", "{", '"')):
         return "is not valid JSON, so it is passed as a string"
-    if (type(value) in (int, float) and json.dumps(value) != text) or text in (
-        "NaN",
-        "Infinity",
-        "-Infinity",
-    ):
+    is_rewritten = type(value) in (int, float) and json.dumps(value) != text
+    if is_rewritten or text in ("NaN", "Infinity", "-Infinity"):
         return f"passes the number {value}; for a string, write {name}='\"{text}\"'"
     if value == text and re.fullmatch(r"[-+]?[0-9]*\.?[0-9]+", text):
         return "is not a valid JSON number, so it is passed as a string"

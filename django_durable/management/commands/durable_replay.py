@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
@@ -33,21 +32,6 @@ class Mismatch:
     cause: str
     runs: int = 0
     ids: list[str] = field(default_factory=list)
-
-
-class Mismatches:
-    """Groups runs by workflow and by why their replay fails. Iteration begins with the largest group."""
-
-    def __init__(self) -> None:
-        self._groups: dict[tuple[str, str], Mismatch] = {}
-
-    def add(self, run: WorkflowStatus, cause: str) -> None:
-        group = self._groups.setdefault((run.name, cause), Mismatch(run.name, cause))
-        group.runs += 1
-        group.ids = [*group.ids, run.id][:EXAMPLES]
-
-    def __iter__(self) -> Iterator[Mismatch]:
-        return iter(sorted(self._groups.values(), key=lambda each: (-each.runs, each.name, each.cause)))
 
 
 class Command(DurableCommand):
@@ -121,17 +105,19 @@ class Command(DurableCommand):
     def find_mismatches(self, databases: list[QuerySet[WorkflowStatus]]) -> tuple[int, list[Mismatch]]:
         """Replay runs against the current code, and return (number of runs, mismatches).
 
-        `databases` contains one queryset of runs for each database.
+        `databases` contains one queryset of runs for each database. The largest mismatch comes first.
         """
-        mismatches = Mismatches()
+        groups: dict[tuple[str, str], Mismatch] = {}
         with ProgressBar(sum(runs.count() for runs in databases), self.stderr) as progress:
             for runs in databases:
                 with routing.DatabaseScope(runs.db):
                     for row, cause in replay_all(runs):
                         progress.advance(1)
                         if cause:
-                            mismatches.add(row, cause)
-        return progress.done, list(mismatches)
+                            group = groups.setdefault((row.name, cause), Mismatch(row.name, cause))
+                            group.runs += 1
+                            group.ids = [*group.ids, row.id][:EXAMPLES]
+        return progress.done, sorted(groups.values(), key=lambda each: (-each.runs, each.name, each.cause))
 
 
 def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatus]:

@@ -136,9 +136,11 @@ class Command(DurableCommand):
         count = chosen.count
         if not count:
             reject_misspelt_names(options, using)
-        has_warned = False
-        if verb == "resume":
-            has_warned = self._warn_about_paused_queue(options["queue"] or [], using)
+        paused = Queue.objects.using(using).filter(paused_at__isnull=False).values_list("pk", flat=True)
+        may_mean_queue = verb == "resume" and options["queue"] and set(paused) & set(options["queue"])
+        if may_mean_queue:
+            hint = "This resumes runs, not the paused queue. For that, use `durable_queues resume`."
+            self.stderr.write(hint, self.style.WARNING)
         undone = f"{chosen.undone:,} of them would be undone, and could never be resumed"
         if options["dry_run"]:
             self.stdout.write(f"{count:,} would be {done}")
@@ -153,7 +155,7 @@ class Command(DurableCommand):
             self.confirm(f"{commands.ACCEPTING}\nAccept the arguments of {pluralize(count, 'run')}?", options)
         elif chosen.undone:
             self.confirm(f"Cancel {pluralize(count, 'run')}? {undone}.", options)
-        elif count and has_warned:
+        elif count and may_mean_queue:
             self.confirm(f"{TASKS_START_AGAIN}\nResume {pluralize(count, 'run')}?", options)
         changed = failed = 0
         with ProgressBar(len(chosen.ids), self.stderr) as progress:
@@ -171,18 +173,6 @@ class Command(DurableCommand):
             self.stderr.write(skipped, self.style.WARNING)
         if failed:
             raise CommandError(f"{verb} failed for {pluralize(failed, 'run')}. See the log for the errors.")
-
-    def _warn_about_paused_queue(self, queues: list[str], using: str) -> bool:
-        """Warn that resuming runs doesn't resume their queue, if any of `queues` is paused.
-
-        Return whether the warning was written.
-        """
-        paused = Queue.objects.using(using).filter(paused_at__isnull=False).values_list("pk", flat=True)
-        is_paused = bool(queues) and not set(paused).isdisjoint(queues)
-        if is_paused:
-            hint = "This resumes runs, not the paused queue. For that, use `durable_queues resume`."
-            self.stderr.write(hint, self.style.WARNING)
-        return is_paused
 
     def _export(self, using: str, options: dict[str, Any]) -> None:
         run = _find_run(options["id"])
