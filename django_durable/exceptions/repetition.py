@@ -14,8 +14,8 @@ from dataclasses import fields, is_dataclass
 from types import SimpleNamespace
 from typing import Any
 
+from django_durable.exceptions.causes import walk_causes
 from django_durable.exceptions.messages import describe_losses
-from django_durable.exceptions.tracebacks import walk_chain
 
 CONTAINERS = (dict, list, tuple, set, frozenset, deque, SimpleNamespace, UserDict, UserList)
 # How many values may be repeated in any case. Printing one is cheaper than storing it.
@@ -110,7 +110,7 @@ def make_printable(error: BaseException) -> None:
     This changes the error itself, because loggers and error trackers print it too.
     """
     budget, descriptor = RepetitionBudget(is_printing=True), vars(BaseException)["args"]
-    for each in walk_chain(error):
+    for each in walk_causes(error):
         if isinstance(each, BaseExceptionGroup):  # It prints only the number of its members.
             continue
         args = list(descriptor.__get__(each))

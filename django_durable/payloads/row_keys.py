@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import re
 from base64 import b64encode
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from contextlib import suppress
 from datetime import UTC, datetime, time, timedelta
 from decimal import Decimal
@@ -27,6 +27,7 @@ from django.utils.timezone import get_default_timezone, is_aware, make_aware
 
 from django_durable.core.validators import invalid
 from django_durable.exceptions import ReferenceLost, UnknownModel
+from django_durable.payloads.classes import iter_subclasses as iter_subclasses
 from django_durable.payloads.lazy_instances import get_unfetched
 from django_durable.payloads.model_labels import find_model, list_labels
 from django_durable.payloads.model_references import get_stored
@@ -103,13 +104,6 @@ def list_keyed_models(model: type[Model]) -> list[type[Model]]:
         # Of several models that share a primary key, keep only the first.
         by_root.setdefault(list_key_owners(each)[-1], each)
     return list(by_root.values())
-
-
-def iter_subclasses(model: type[Model]) -> Iterator[type[Model]]:
-    """Yield the model, its proxies and its descendants."""
-    yield model
-    for subclass in model.__subclasses__():
-        yield from iter_subclasses(subclass)
 
 
 def parse_row_key(key: str) -> tuple[type[Model], str] | None:

@@ -14,6 +14,7 @@ from types import SimpleNamespace
 from typing import Any
 from urllib.error import HTTPError
 
+from django_durable.payloads.classes import check_type
 from django_durable.payloads.error_classes import CLASS_FACTORIES
 from django_durable.payloads.error_state import TEXT, register_exception
 
@@ -32,30 +33,20 @@ class ErrorLog(list[SimpleNamespace]):
         return self[-1] if self else None
 
 
-def _check_type(kind: type, value: Any) -> Any:
-    """Return stored data if its type is exactly `kind`, or else raise TypeError.
-
-    This prevents calling the methods of an arbitrary object from the database.
-    """
-    if type(value) is not kind:
-        raise TypeError(f"expected a {kind.__name__}")
-    return value
-
-
 def _write_log(log: Any) -> list[dict[str, Any]]:
     return [{name: getattr(entry, name) for name in LOG_ENTRY} for entry in log]
 
 
 def _read_log(entries: list[dict[str, Any]]) -> ErrorLog:
-    return ErrorLog(SimpleNamespace(**_check_type(dict, entry)) for entry in _check_type(list, entries))
+    return ErrorLog(SimpleNamespace(**check_type(dict, entry)) for entry in check_type(list, entries))
 
 
 def _read_pydantic(parts: tuple[Any, ...]) -> Any:
-    return import_module("pydantic_core").ValidationError.from_exception_data(*_check_type(tuple, parts))
+    return import_module("pydantic_core").ValidationError.from_exception_data(*check_type(tuple, parts))
 
 
 def _read_pydantic_custom(parts: tuple[Any, ...]) -> Any:
-    return import_module("pydantic_core").PydanticCustomError(*_check_type(tuple, parts))
+    return import_module("pydantic_core").PydanticCustomError(*check_type(tuple, parts))
 
 
 def _write_type_checker(checker: Any) -> str:
@@ -96,9 +87,9 @@ def _write_response(error: Any) -> tuple[Any, ...]:
 
 
 def _read_response(parts: tuple[Any, ...]) -> HTTPError:
-    url, code, message, given, body = _check_type(tuple, parts)
+    url, code, message, given, body = check_type(tuple, parts)
     headers = HTTPMessage()
-    for name, value in _check_type(dict, given).items():
+    for name, value in check_type(dict, given).items():
         headers[name] = value
     error = HTTPError(url, code, message, headers, ResponseBody(body))
     error.close()
