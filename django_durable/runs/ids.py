@@ -11,7 +11,6 @@ import time
 from collections.abc import Sequence
 from hashlib import sha256
 from heapq import heappushpop
-from itertools import count
 
 from django_durable.core.validators import MAX_BYTES
 from django_durable.models import WorkflowStatus
@@ -54,9 +53,8 @@ def _next_stamp() -> int:
         # `heappushpop` returns the new timestamp if it isn't higher than the stored one.
         lower = heappushpop(_highest, stamp)
         if lower != stamp:
-            break
+            return stamp
         stamp = _highest[0] + 1
-    return stamp
 
 
 ChildIndex = int | None  # a child's index within one call, from 1; None for a single child
@@ -91,15 +89,12 @@ def find_free_ids(
 
 def _find_free_counter(parent: tuple[str, int], first: ChildIndex, counter: int, using: str) -> int:
     """Return the next value of `counter` for which `build_child_id()` gives an id that no run has."""
-    for start in count(counter + 1, COUNTERS_PER_QUERY):
-        ids = {
-            build_child_id(parent, first, counter=each): each
-            for each in range(start, start + COUNTERS_PER_QUERY)
-        }
-        free = [ids[each] for each in ids.keys() - find_taken(list(ids), using)]
-        if free:
-            return min(free)
-    raise AssertionError("unreachable")
+    while True:
+        counters = range(counter + 1, counter + 1 + COUNTERS_PER_QUERY)
+        ids = {build_child_id(parent, first, counter=each): each for each in counters}
+        if free := ids.keys() - find_taken(list(ids), using):
+            return min(ids[each] for each in free)
+        counter = counters[-1]
 
 
 def find_taken(ids: Sequence[str], using: str) -> set[str]:

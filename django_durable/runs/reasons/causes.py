@@ -4,16 +4,17 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime, timedelta
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django.utils.formats import date_format
 from django.utils.timezone import localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from django_durable.claims.identity import WorkerIdentity
 from django_durable.core.durations import in_words
 from django_durable.core.states import RETRYING, TIMED_OUT, Status
 from django_durable.database import routing
@@ -21,9 +22,6 @@ from django_durable.database.statements import ClockTimestamp, aware
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.models.executor import get_latest_version
 from django_durable.payloads.errors import summary
-
-if TYPE_CHECKING:
-    from django_durable.claims.identity import WorkerIdentity
 
 NAMED = 3  # the maximum number of versions that a message lists
 
@@ -112,10 +110,6 @@ class Reason:
         if self.until and self.cause == Cause.WORKER_SILENT:
             return _("Its lease expires at %(time)s.") % time
         return _("No action needed.")
-
-    def with_cause(self, run: str, because: tuple[Reason, ...]) -> Reason:
-        """Return a copy of this reason that also explains why the awaited run `run` is itself waiting."""
-        return replace(self, runs=(run, *(other for other in self.runs if other != run)), because=because)
 
     def __str__(self) -> str:
         since = _("Since %(time)s.") % {"time": format_time(self.since)} if self.since else ""
@@ -224,8 +218,6 @@ class AbleWorkers:
         return any(self._identity(worker).may_start(version) for worker in self.serving(queue))
 
     def _identity(self, worker: Executor) -> WorkerIdentity:
-        from django_durable.claims.identity import WorkerIdentity
-
         return WorkerIdentity(worker.id, worker.app_version, self.newest in (None, worker.app_version))
 
     def report_no_worker(self, queue: str | None) -> Reason:
