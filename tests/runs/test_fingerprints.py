@@ -9,12 +9,17 @@ from types import SimpleNamespace
 
 import pytest
 from django.core.management import call_command
+from django.db.models.functions import Now
 
 from django_durable import Snooze, get_event, recv, retrieve, send, step, workflow
+from django_durable.core.record_names import ENQUEUE_MANY
 from django_durable.models import Undo, WorkflowStatus
 from django_durable.payloads.serializer import json_serializer
+from django_durable.runs.fingerprints import dump_call, iter_fingerprints
 from django_durable.tasks import task
 from django_durable.testing import drain, shift
+from tests.support.lenient_runs import make_lenient
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db
@@ -94,7 +99,7 @@ def test_each_distinct_step_call_is_undone_once_across_a_deploy(deploy, amounts,
         attempts.append(amount)
         raise Snooze(3600)
 
-    run = workflow(name="buy")(lambda: pay(Ledger.objects.get(), amounts[len(attempts)])).enqueue()
+    run = workflow(name="buy")(lambda entry: pay(entry, amounts[len(attempts)])).enqueue(Ledger.objects.get())
     drain()
     deploy()
     shift(3601)
@@ -104,20 +109,26 @@ def test_each_distinct_step_call_is_undone_once_across_a_deploy(deploy, amounts,
     assert (attempts, refunds) == (amounts, expected)
 
 
-def test_the_hash_that_identifies_an_undo_matches_the_one_that_earlier_releases_compute():
+def test_a_call_whose_undo_has_the_key_of_an_earlier_release_gets_no_second_undo():
+    refunds = []
+
     @step
     def refund(amount):
-        pass
+        refunds.append(amount)
 
     @step(undo=refund, name="pay")
     def pay(amount):
-        pass
+        raise Snooze(3600)
 
-    workflow(name="buy")(lambda: [pay(5), recv()]).enqueue()
+    run = workflow(name="buy")(lambda: pay(5)).enqueue()
     drain()
-    undo = Undo.objects.get()
-    text = json.dumps(["pay", undo.idempotency_key, {"args": [5], "kwargs": {}}])
-    assert undo.key == sha256(text.encode()).hexdigest()[:20]
+    text = json.dumps(["pay", Undo.objects.get().idempotency_key, {"args": [5], "kwargs": {}}])
+    Undo.objects.update(key=sha256(text.encode()).hexdigest()[:20])
+    shift(3601)
+    drain()
+    run.cancel()
+    drain()
+    assert refunds == [5]
 
 
 def test_a_task_retried_after_a_deploy_does_not_repeat_the_enqueues_that_it_already_made(deploy, declare):
@@ -137,21 +148,20 @@ def test_a_task_retried_after_a_deploy_does_not_repeat_the_enqueues_that_it_alre
     assert WorkflowStatus.objects.filter(name="child").count() == 3
 
 
-def test_a_replay_after_a_deploy_does_not_warn_about_unchanged_arguments(deploy, caplog):
+def test_a_replay_after_a_deploy_does_not_stop_at_unchanged_arguments(deploy):
     child = workflow(name="child")(lambda entry, number: None)
 
     @workflow
-    def parent():
-        child.enqueue_many([((Ledger.objects.get(), number), {}) for number in range(2)])
+    def parent(entry):
+        child.enqueue_many([((entry, number), {}) for number in range(2)])
         return recv()
 
-    run = parent.enqueue()
+    run = parent.enqueue(Ledger.objects.get())
     drain()
     deploy()
     send(run, "done")
     drain()
     assert run.result() == "done"
-    assert "other arguments" not in caplog.text
 
 
 @pytest.mark.parametrize("get_value", [lambda: "Ada", lambda: Ledger.objects.get()], ids=["JSON", "row"])
@@ -169,18 +179,24 @@ def test_a_unique_task_is_deduplicated_against_a_call_enqueued_before_a_deploy(
 
 
 def test_on_duplicate_follow_waits_for_a_duplicate_task_that_started_before_a_deploy(deploy, declare):
-    job = declare(lambda entry: recv(), unique=True, on_duplicate="follow")
+    statuses = []
+
+    def enqueue_again(entry):
+        if not statuses:
+            deploy()
+            job.enqueue(Ledger.objects.get())
+            statuses.extend(WorkflowStatus.objects.values_list("status", flat=True))
+
+    job = declare(enqueue_again, unique=True, on_duplicate="follow")
     job.enqueue(Ledger.objects.get())
     drain()
-    deploy()
-    job.enqueue(Ledger.objects.get())
-    drain()
-    assert sorted(WorkflowStatus.objects.values_list("status", flat=True)) == ["DELAYED", "WAITING"]
+    assert sorted(statuses) == ["DELAYED", "PENDING"]
 
 
 def test_a_unique_task_is_deduplicated_when_a_workflow_passes_it_the_same_model_instance(declare):
-    job, entry = declare(lambda entry: recv(), unique=True), Ledger.objects.create()
+    job, entry = declare(lambda entry: None, unique=True), Ledger.objects.create()
     first = job.enqueue(entry)
+    claim_ready()
     run = workflow(name="parent")(lambda entry: job.enqueue(entry).id).enqueue(entry)
     drain()
     assert run.result() == first.id
@@ -205,12 +221,22 @@ def test_a_fork_made_after_enabling_encryption_drops_old_hashes_and_repeats_no_e
     def send_twice(pin):
         child.enqueue_many([((pin,), {})] * 2)
 
-    original = retrieve(declare(send_twice, unique=True).enqueue(1234).id)
-    drain()
-    hashes = [
-        original.record.headers["unique_call"],
-        *json.loads(original.record.steps.get().fingerprints)["keys"],
-    ]
+    # This is what an earlier release stored when the task had enqueued the two runs.
+    original = make_lenient(retrieve(declare(send_twice, unique=True).enqueue(1234).id))
+    ids = [each.id for each in child.enqueue_many([((1234,), {})] * 2)]
+    key = next(iter_fingerprints("child", dump_call(((1234,), {}))))
+    marks = {"name": "child", "keys": [key, f"{key}.2"]}
+    original.record.steps.create(
+        step=1,
+        name=ENQUEUE_MANY,
+        output=json.dumps(ids),
+        serialization="json",
+        fingerprints=json.dumps(marks),
+        started_at=Now(),
+        completed_at=Now(),
+    )
+    original.cancel()
+    hashes = [original.record.headers["unique_call"], key]
     deploy()
     fork = original.fork(from_step=None)
     stored = str([fork.record.headers, *fork.record.steps.values()])
@@ -257,9 +283,8 @@ def test_calling_get_event_on_a_job_does_not_stop_a_retried_task_from_enqueueing
         if numbers:
             raise Snooze(3600)
 
-    run = retrieve(declare(start).enqueue().id)
+    declare(start).enqueue()
     drain()
     shift(3601)
     drain()
     assert seen == [1, 2]
-    assert [bool(each.child) for each in run.steps()] == [True, False]

@@ -71,12 +71,12 @@ def waiting_for_the_first():
 
 
 def retrying_a_step():
-    return stubborn(StepOutput.objects.filter(workflow_id=workflow_id(), step__lt=0).exists())
+    return stubborn()
 
 
 @step(max_attempts=2, interval=LONG)
-def stubborn(was_tried):
-    if not was_tried:
+def stubborn():
+    if not StepOutput.objects.filter(workflow_id=workflow_id(), step__lt=0).exists():
         raise ValueError("not yet")
     return "at last"
 

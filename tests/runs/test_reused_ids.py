@@ -17,6 +17,7 @@ from django_durable import (
     write_stream,
 )
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.runs import commands, enqueue
 from tests.support.worker_jobs import claim_ready, execute_claimed
 from tests.testapp.models import Ledger
@@ -59,9 +60,10 @@ CALLS = {
 def test_a_deleted_run_that_is_still_executing_cannot_write_to_a_new_run_with_its_id(db, call):
     @workflow(name="old")
     def body():
-        commands.cancel([run.id], using="default")
-        commands.delete([run.id], using="default")
-        enqueue.enqueue_one("old", Options(id=run.id, queue="elsewhere"), enqueue.encoded("old", ((), {})))
+        with unsealed():  # This stands for what an operator does meanwhile.
+            commands.cancel([run.id], using="default")
+            commands.delete([run.id], using="default")
+            enqueue.enqueue_one("old", Options(id=run.id, queue="other"), enqueue.encoded("old", ((), {})))
         call()
         return "old"
 

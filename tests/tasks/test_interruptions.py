@@ -148,7 +148,7 @@ class TestForOperators:
     def test_the_commands_list_show_and_change_interrupted_runs(self, runs):
         listed = json.loads(command("list", "--status", "succeeded", "--interrupted", "--format", "json"))
         assert {each["id"] for each in listed} == {runs["crashed"].id, runs["cut"].id}
-        assert "interrupted" in command("show", runs["cut"].id).partition("\n")[2]
+        assert "Interrupted by" in command("show", runs["cut"].id).partition("\n")[2]
         assert "Lost its worker" in command("show", runs["crashed"].id)
         command("delete", "--interrupted", "--noinput")
         assert [each.id for each in control.list_workflows()] == [runs["calm"].id]

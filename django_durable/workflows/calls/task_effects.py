@@ -24,7 +24,7 @@ from django_durable.exceptions import NotSerializable, Superseded
 from django_durable.models import StreamEntry
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
-from django_durable.runs.fingerprints import dump_call, hash_text, normalize_call
+from django_durable.runs.fingerprints import dump_call, hash_text, normalize_rows
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.old_tasks import EarlierCalls
 from django_durable.workflows.runtime.context import WorkflowContext
@@ -124,4 +124,4 @@ def _dump(call: Call) -> str | None:
 
 
 def _normalize(call: Call, text: str | None) -> str:
-    return serializer.encode_call(*call) if text is None else normalize_call(text)
+    return serializer.encode_call(*call) if text is None else normalize_rows(text)

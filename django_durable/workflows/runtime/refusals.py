@@ -112,10 +112,9 @@ def check_unrecorded_step(step: StepDeclaration, call: Call, *, may_repeat: bool
     lacks_key = step.lacks_idempotency_key(*call)
     if not may_repeat:
         name = getattr(step.function, "__name__", step.name)
-        is_blocking = context.is_async and not step.is_async
-        instead = f"await sync_to_async({name}.call)()" if is_blocking else f"{name}.call()"
-        if step.is_async and not context.is_async:  # Otherwise, nothing would await the coroutine.
-            instead = f"asyncio.run({instead})"
+        instead = f"{name}.call()"
+        if compat.get_running_loop():
+            instead = f"await {instead}" if step.is_async else f"await sync_to_async({name}.call)()"
         check_not_in_task(action, "" if step.undo or lacks_key else OR_CALL.format(instead))
     if (step.undo or lacks_key) and not context.run.is_lenient:
         # Each attempt of a Celery task is a recorded step.

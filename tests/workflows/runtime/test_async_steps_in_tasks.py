@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
-
 import pytest
 from django.test import override_settings
 
@@ -23,7 +21,7 @@ with override_settings(TASKS=TASKS):
 
     @task
     def report(is_repaired):
-        return asyncio.run(fetch.call()) if is_repaired else fetch()
+        return fetch.call() if is_repaired else fetch()
 
 
 @pytest.mark.django_db
@@ -31,5 +29,5 @@ def test_the_repair_awaits_the_step(settings):
     settings.TASKS = TASKS
     refused, repaired = (retrieve(report.enqueue(each).id) for each in (False, True))
     drain()
-    assert "asyncio.run(fetch.call())" in refused.record.error
+    assert "write fetch.call() instead" in refused.record.error
     assert repaired.result(timeout=0) == "fetched"
