@@ -28,7 +28,7 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.core.states import PARKED, Status
-from django_durable.database.statements import Rows, Statement, plain_array, text_array, uuid_array
+from django_durable.database.statements import Rows, Statement, interval, plain_array, text_array, uuid_array
 from django_durable.exceptions import Superseded, WorkflowNotFound
 from django_durable.models.transitions import SETTLE
 from django_durable.runs.checkpoints import Checkpoint, build_step_params
@@ -345,7 +345,7 @@ class MixedBatch(Batch):
             params = {
                 "id": receipt.fence.workflow_id,
                 "token": receipt.fence.token,
-                "delay": f"{outcome.seconds:.6f} seconds",
+                "delay": interval(timedelta(seconds=outcome.seconds)),
                 "failures": outcome.failures,
                 "forgiven": outcome.forgiven,
                 "keeps_position": outcome.keeps_position,
@@ -402,4 +402,4 @@ def _list_topics(changes: Pending) -> list[tuple[str, Topic]]:
 
 def _format(value: object) -> str:
     """Format a duration or a datetime for PostgreSQL."""
-    return f"{value.total_seconds():f} seconds" if isinstance(value, timedelta) else str(value)
+    return interval(value) if isinstance(value, timedelta) else str(value)
