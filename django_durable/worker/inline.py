@@ -32,6 +32,7 @@ from django_durable.models.limit import read_limits
 from django_durable.models.pause import extract_pauses, list_paused_names, read_pauses, select_pauses
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
 from django_durable.registry import Call
+from django_durable.runs.enqueue import encoded
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
 from django_durable.worker.maintenance.recovery import BATCH, requeue_runs
@@ -68,6 +69,7 @@ def start(name: str, options: Options, call: Call) -> Handle:
             'start() runs the workflow immediately, so it takes no ordered=True, "follow" or "replace"; '
             "use enqueue()"
         )
+    encoded(name, call)  # This refuses invalid arguments before any query.
     using = routing.for_enqueue(options.queue)
     _check_limits(options, using)
     run = Handle(enqueue_outside_body(name, options, call).id, using)

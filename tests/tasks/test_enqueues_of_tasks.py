@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 
 import pytest
 from django.db import connection, transaction
@@ -109,7 +110,7 @@ def test_enqueue_many_inserts_its_runs_in_one_statement(enqueue_task):
     enqueue_task(lambda attempt: ENQUEUES["enqueue_many"](range(50)))
     with CaptureQueriesContext(connection) as queries:
         drain(most=100)
-    inserts = [each for each in queries if "INSERT INTO durable_workflow_status" in each["sql"]]
+    inserts = [each for each in queries if re.search("INTO durable_workflow_status|insert_runs", each["sql"])]
     assert (len(done), len(inserts)) == (50, 1)
 
 

@@ -17,6 +17,7 @@ from django_durable.payloads.serializer import json_serializer
 from django_durable.tasks import task
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
+from tests.support.lenient_runs import make_lenient
 from tests.support.waiting import until
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -140,6 +141,9 @@ def test_the_cause_of_a_wrapped_error_decides_which_status_the_run_gets(
     declared, seen = declare(place, monkeypatch), {}
     cases = [(cause, wrapper) for cause in CAUSES for wrapper in WRAPPERS]
     runs = {declared.enqueue(str(tmp_path / str(case)), *case).id: case for case in cases}
+    if place in ("body", "async body"):  # Only a lenient run's function may query.
+        for run in WorkflowStatus.objects.all():
+            make_lenient(run)
 
     def have_all_stopped():
         for run in WorkflowStatus.objects.exclude(status__in=[Status.ENQUEUED, Status.PENDING]):

@@ -10,7 +10,7 @@ from django.utils import timezone
 
 import django_durable as durable
 from django_durable import Handle, Status, arecv, control, recv, send, step, workflow
-from django_durable.exceptions import ArgumentsChanged, CallLeftBehind, UnexpectedStep
+from django_durable.exceptions import ArgumentsChanged, CallLeftBehind, NeedsStep, UnexpectedStep
 from django_durable.testing import advance, drain
 
 pytestmark = pytest.mark.django_db
@@ -223,3 +223,20 @@ def test_an_enqueue_that_is_added_before_another_is_not_taken_for_a_changed_argu
     with pytest.raises(UnexpectedStep, match=r"test_exact_replays\.close") as raised:
         run.result(timeout=0)
     assert not isinstance(raised.value, ArgumentsChanged)
+
+
+def test_a_fork_with_copied_steps_keeps_the_rules():
+    queries = False
+
+    @workflow
+    def body():
+        mail("text")
+        return queries and User.objects.count()
+
+    run = body.enqueue()
+    drain()
+    queries = True
+    fork = run.fork(from_step=None)
+    drain()
+    with pytest.raises(NeedsStep):
+        fork.result(timeout=0)

@@ -8,7 +8,7 @@ WITH given AS (
         item.id, item.name, item.queue, item.priority, item.partition_key, item.limit_key, item.app_version,
         item.max_attempts, item.timeout, item.deadline, item.input, item.serialization, item.parent AS parent_id,
         item.parent_step, item.attributes::jsonb AS attributes, item.headers::jsonb AS headers,
-        NULL AS deduplication_id, NULL AS forked_from, NULL AS schedule_name, false AS is_strict,
+        NULL AS deduplication_id, NULL AS forked_from, NULL AS schedule_name,
         coalesce(item.expires_at, statement_timestamp() + item.expires_in) AS expires_at,
         coalesce(item.run_at, statement_timestamp() + item.delay) AS due
     FROM json_to_recordset(%(runs)s::json) AS item (

@@ -20,7 +20,7 @@ WITH given AS MATERIALIZED (
             pair.copy AS id, w.id AS forked_from, coalesce(%(app_version)s, w.app_version) AS app_version, w.name, w.queue,
             w.priority, w.partition_key, w.limit_key, w.max_attempts, w.timeout, w.input, w.serialization, w.attributes,
             w.headers - 'undo' - 'follow_ups' AS headers, NULL AS deduplication_id, NULL::timestamptz AS due,
-            w.is_strict, {{no_parent_or_deadline}}
+            {{no_parent_or_deadline}}
         FROM unnest(%(ids)s::text[], %(copies)s::text[]) WITH ORDINALITY AS pair (original, copy, position)
         JOIN durable_workflow_status AS w ON w.id = ANY(ARRAY[pair.original])
         ORDER BY pair.position
