@@ -17,11 +17,11 @@ from django.db.models.signals import class_prepared, post_delete, pre_delete
 from django_durable import compat
 from django_durable.core.validators import invalid
 from django_durable.database import routing
+from django_durable.payloads.classes import iter_subclasses
 from django_durable.payloads.row_keys import (
     build_key,
     build_text_of_column,
     expand_row_keys,
-    iter_subclasses,
     list_keyed_models,
     list_prefixes,
 )

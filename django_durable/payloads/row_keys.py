@@ -27,7 +27,7 @@ from django.utils.timezone import get_default_timezone, is_aware, make_aware
 
 from django_durable.core.validators import invalid
 from django_durable.exceptions import ReferenceLost, UnknownModel
-from django_durable.payloads.classes import iter_subclasses as iter_subclasses
+from django_durable.payloads.classes import iter_subclasses
 from django_durable.payloads.lazy_instances import get_unfetched
 from django_durable.payloads.model_labels import find_model, list_labels
 from django_durable.payloads.model_references import get_stored
