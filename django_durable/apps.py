@@ -50,11 +50,12 @@ def _refuse_old_workers(*, using: str, plan: list[Any], **_: Any) -> None:
 def _prepare_database(*, using: str, **arguments: Any) -> None:
     """Bring a database up to date with the code after Django's `migrate` or `flush` command.
 
-    This repairs the database if it was restored from a backup, and stores the declared queues and schedules.
+    This repairs the database if it was restored from a backup, and stores the declared queues, limits and
+    schedules.
     """
     from django_durable.database import routing
     from django_durable.database.errors import ErrorKind, classify_error
-    from django_durable.models.sync import sync_queues
+    from django_durable.models.sync import sync_limits_after_migrate
     from django_durable.schedules.sync import sync_after_migrate
 
     # A database that isn't listed in the DURABLE setting may be a read-only replica. For such a database,
@@ -64,7 +65,7 @@ def _prepare_database(*, using: str, **arguments: Any) -> None:
         return
     try:
         _repair(using)
-        sync_queues(using=using, **arguments)
+        sync_limits_after_migrate(using=using, **arguments)
         discovery.import_all()  # A schedule that seems to be undeclared would be deleted.
         sync_after_migrate(using=using, **arguments)
     except DatabaseError as error:

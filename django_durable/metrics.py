@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import os
 from collections.abc import Callable, Collection, Iterator
+from datetime import timedelta
 from functools import partial
 from types import NoneType
 from typing import Any
@@ -23,6 +24,7 @@ from django_durable.models import Executor, Limit
 from django_durable.models.limit import count_pattern_usage, count_usage, read_limits
 from django_durable.models.pause import read_pauses
 from django_durable.models.schedule import Schedule
+from django_durable.runs.lines import find_stuck_lines
 from django_durable.runs.stats import MAX_COUNTED, count_unfinished, queues_at_work
 
 MAX_LIMITS = 1000  # A limit key per customer would otherwise create too many time series.
@@ -91,6 +93,10 @@ class Fleet(Collector):
         yield from (waiting, running, limit, oldest, paused)
         yield from _collect_pauses(using)
         yield from _collect_limits(using)
+        stuck = _gauge("limit_key_stuck_seconds", "How long the ordered runs have been stuck.", "limit_key")
+        for line in find_stuck_lines(using, patience=timedelta(minutes=1)):
+            stuck.add_metric([line.key], line.stuck_for.total_seconds())
+        yield stuck
         alive = Executor.objects.using(using).alive().filter(is_worker=True).count()
         yield GaugeMetricFamily("durable_workers", "Worker processes that are alive.", alive)
         fired = _gauge(

@@ -14,7 +14,6 @@ from django.test import override_settings
 from django_durable import checks, workflow
 from django_durable.conf import LARGEST_PAYLOAD
 from django_durable.models import Queue
-from django_durable.models.sync import sync_queues
 from django_durable.registry import workflows
 
 
@@ -73,7 +72,7 @@ def test_the_check_command_runs_the_package_checks(settings):
         ({"RETENTION": 5}, "['RETENTION'] must be a dict"),
         ({"QUEUES": 5}, "['QUEUES'] must be a dict"),
         ({"QUEUES": {"mail": {"concurency": 1}}}, "did you mean 'concurrency'?"),
-        ({"QUEUES": {"mail": {"polling_interval": float("nan")}}}, "['polling_interval']"),
+        ({"QUEUES": {"mail": {"polling_interval": float("nan")}}}, "polling_interval must"),
     ],
     ids=str,
 )
@@ -188,20 +187,13 @@ def test_an_invalid_serializer_is_reported_with_its_settings_key(path):
 
 
 @pytest.mark.django_db
-def test_queues_that_differ_from_the_settings_cause_a_warning_until_migrate_runs(settings):
-    @workflow(name="checks.lonely", queue="nowhere")
-    def lonely(): ...
-
-    settings.DURABLE = {"QUEUES": {"mail": {"concurrency": 5}, "post": {}}}
+def test_a_queue_that_is_neither_declared_nor_stored_causes_a_warning(settings):
+    for queue in ("nowhere", "mail", "post"):
+        workflow(name=f"checks.{queue}", queue=queue)(lambda: None)
+    settings.DURABLE = {"QUEUES": {"post": {}}}
     Queue.objects.set("mail", concurrency=4)
-    Queue.objects.filter(name="post").delete()
-    found = [message.msg for message in checks.check_queues(databases=["default"])]
-    assert any("'mail'" in text and "concurrency=4" in text for text in found)
-    assert any("'post'" in text and "'default'" in text for text in found)
-    assert any("'checks.lonely'" in text and "'nowhere'" in text for text in found)
-    sync_queues(using="default")
-    left = [message.msg for message in checks.check_queues(databases=["default"])]
-    assert [text for text in left if "'mail'" in text or "'post'" in text] == []
+    (found,) = [each for each in checks.check_queues(databases=["default"]) if "'checks." in each.msg]
+    assert (found.id, "'nowhere'" in found.msg) == ("durable.W003", True)
 
 
 def test_storing_runs_in_a_non_default_database_causes_a_warning_that_suggests_on_commit(

@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_POST
 
-from django_durable.admin.base import DurableAdmin, log, may, require
+from django_durable.admin.base import DeclarableAdmin, log, may, require
 from django_durable.admin.display import NOTHING, LengthField, LinkedCount, back, chip, render_link
 from django_durable.core.states import Status
 from django_durable.database import statements
@@ -28,6 +28,7 @@ from django_durable.models.limit import (
     LimitQuerySet,
     count_pattern_usage,
     count_waiting_steps,
+    looks_like_pattern,
     read_holds,
     read_limits,
 )
@@ -47,9 +48,24 @@ class HoldRow(NamedTuple):
     steps: int
 
 
+class LimitForm(forms.ModelForm):  # type: ignore[type-arg]
+    def clean_pattern(self) -> bool:
+        is_pattern: bool = self.cleaned_data["pattern"]
+        # Only the form for a new limit has the key.
+        if not is_pattern and looks_like_pattern(self.cleaned_data.get("key", "")):
+            raise forms.ValidationError(
+                _(
+                    "To limit each key with a prefix, end the prefix with * and select this option. To limit "
+                    "only this exact key, use durable_limits set --no-pattern."
+                )
+            )
+        return is_pattern
+
+
 @admin.register(Limit)
-class LimitAdmin(DurableAdmin):
-    list_display = ["key", "running", "starts", "queued", "waiting_steps"]
+class LimitAdmin(DeclarableAdmin):
+    form = LimitForm
+    list_display = ["key", "running", "starts", "queued", "waiting_steps", "owner"]
     change_list_template = "admin/durable/limit/change_list.html"
     search_fields = ["key"]
 
@@ -58,6 +74,9 @@ class LimitAdmin(DurableAdmin):
 
     def get_readonly_fields(self, request: HttpRequest, obj: Limit | None = None) -> Any:
         return () if obj is None else ("key",)
+
+    def get_fieldsets(self, request: HttpRequest, obj: Limit | None = None) -> Any:
+        return [(None, {"fields": self.get_fields(request, obj), "description": self.explain_read_only(obj)})]
 
     def get_urls(self) -> list[Any]:
         """Add the URLs that put a limit key on hold (pause it for a time) and that lift a hold."""
@@ -138,12 +157,6 @@ class LimitAdmin(DurableAdmin):
         ]
         urls = {name: self.links.to("limit", page=name) for name in ("hold", "lift")}
         return {"holds": rows, "hold_urls": urls if may(request, "change_limit") else None}
-
-    def save_model(self, request: HttpRequest, obj: Limit, form: Any, change: bool) -> None:
-        super().save_model(request, obj, form, change)
-        if obj.looks_like_pattern:
-            text = _("This limit applies only to the exact key '%(key)s'. To match a prefix, select Pattern.")
-            self.message_user(request, text % {"key": obj.key}, messages.WARNING)
 
     def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
         """Show a limit's form, or redirect to the wildcard limit or the pause that applies to its key."""

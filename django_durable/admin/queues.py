@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 from django.views.decorators.http import require_POST
 
-from django_durable.admin.base import DurableAdmin, log, may, require
+from django_durable.admin.base import DeclarableAdmin, log, may, require
 from django_durable.admin.display import (
     MAX_COUNTED,
     NOTHING,
@@ -41,11 +41,6 @@ SHORT_FORMS = {
 }
 OPTIONS = ("fair", "polling_interval", "waiting_holds_slot")
 MAX_VERSIONS = 5
-DECLARED = gettext_lazy(
-    "This queue is declared in DURABLE['QUEUES']. Change its limits there, then run migrate."
-)
-
-
 SWITCHES = {
     "pause": (gettext_noop("paused"), gettext_lazy("Pause selected queues")),
     "unpause": (gettext_noop("resumed"), gettext_lazy("Resume selected queues")),
@@ -72,7 +67,7 @@ class QueueForm(forms.ModelForm):  # type: ignore[type-arg]
 
 
 @admin.register(Queue)
-class QueueAdmin(DurableAdmin):
+class QueueAdmin(DeclarableAdmin):
     form = QueueForm
     list_display = ["name", "state", "queued", "running", "workers", "limits", "order", "owner"]
     search_fields = ["name"]
@@ -117,12 +112,9 @@ class QueueAdmin(DurableAdmin):
     def has_pause_permission(self, request: HttpRequest) -> bool:
         return may(request, "pause_queue")
 
-    def has_change_permission(self, request: HttpRequest, obj: Queue | None = None) -> bool:
-        return not (obj is not None and obj.code_owned) and super().has_change_permission(request, obj)
-
     def has_delete_permission(self, request: HttpRequest, obj: Queue | None = None) -> bool:
-        kept = obj is not None and (obj.code_owned or obj.name == DEFAULT_QUEUE)
-        return not kept and super().has_delete_permission(request, obj)
+        is_default = obj is not None and obj.name == DEFAULT_QUEUE
+        return not is_default and super().has_delete_permission(request, obj)
 
     def get_deleted_objects(self, objs: Any, request: HttpRequest) -> Any:
         """Protect queues that are still needed, such as those whose unfinished runs would wait forever."""
@@ -132,8 +124,7 @@ class QueueAdmin(DurableAdmin):
         return deleted, counts, lacking, protected
 
     def get_fieldsets(self, request: HttpRequest, obj: Queue | None = None) -> Any:
-        is_declared = obj is not None and obj.code_owned
-        described = DECLARED if is_declared else _("Leave a field empty for no limit.")
+        described = self.explain_read_only(obj) or _("Leave a field empty for no limit.")
         named = [] if obj else [(None, {"fields": ["name"]})]
         return [
             *named,
@@ -220,10 +211,6 @@ class QueueAdmin(DurableAdmin):
     @admin.display(description=gettext_lazy("order"))
     def order(self, queue: Queue) -> str:
         return _("Fair") if queue.fair else "FIFO"
-
-    @admin.display(description=gettext_lazy("defined in"))
-    def owner(self, queue: Queue) -> str:
-        return _("settings") if queue.code_owned else _("database")
 
 
 def _list_reasons_to_keep(queue: Queue) -> list[str]:

@@ -37,7 +37,7 @@ OTHER_NAMES = {
     "tries": "max_attempts",
     "wait": "delay",
 }
-LIMITS_HINT = "set limits on a queue in DURABLE['QUEUES'], or on a limit_key with Limit.objects.set()"
+LIMITS_HINT = "set limits on a queue in DURABLE['QUEUES'], or on a limit_key in DURABLE['LIMITS']"
 ELSEWHERE = {  # options that are configured somewhere else
     "concurrency": LIMITS_HINT,
     "cron": "use @schedule(cron=…) to run a workflow on a schedule",

@@ -18,7 +18,7 @@ from django_durable.core.validators import check_boolean, check_duration, check_
 from django_durable.database import routing
 from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import InvalidLimit, InvalidOption
-from django_durable.exceptions.messages import suggestion
+from django_durable.exceptions.messages import quoted, suggestion
 
 
 class Settable(models.Model):
@@ -38,6 +38,20 @@ class Settable(models.Model):
         deleted = super().delete(using, keep_parents)
         notify_workers(using, ANYTHING)
         return deleted
+
+
+class Declarable(Settable):
+    """The base class of queues and limits, which the settings can declare. See `models.sync`."""
+
+    setting: ClassVar[str]  # the key of DURABLE that declares such rows
+    code_owned: models.BooleanField[bool, bool]
+
+    class Meta:
+        abstract = True
+
+    @property
+    def read_only_reason(self) -> str | None:
+        return f"it is declared in DURABLE[{self.setting!r}], so change it there" if self.code_owned else None
 
 
 M = TypeVar("M", bound=Settable)
@@ -80,6 +94,12 @@ class SettableQuerySet(PinnedQuerySet[M]):
         """
         return self if compat.get_explicit_database(self) else self.using(routing.current())
 
+    def build(self, what: str, key: str, given: Mapping[str, Any]) -> M:
+        """Return an unsaved row with these options. Raise InvalidLimit, naming `what`, if it is invalid."""
+        row = self.model(pk=key)
+        self._fill(what, row, self._convert(what, given))
+        return row
+
     def upsert(self, key: str, given: Mapping[str, Any]) -> M:
         """Create or update the row whose primary key is `key`, and return it.
 
@@ -99,15 +119,24 @@ class SettableQuerySet(PinnedQuerySet[M]):
     def _upsert(self, what: str, key: str, values: Mapping[str, Any]) -> M:
         with transaction.atomic(using=self.db):
             row = self.select_for_update(no_key=True).filter(pk=key).first() or self.model(pk=key)
-            for name, value in values.items():
-                setattr(row, name, value)
-            _validate(what, row)
+            self._fill(what, row, values)
             if row._state.adding:
                 row.save(using=self.db, force_insert=True)
             else:
                 stamps = [each.name for each in row._meta.concrete_fields if getattr(each, "auto_now", False)]
                 row.save(using=self.db, update_fields=[*values, *stamps])
         return row
+
+    def _fill(self, what: str, row: M, values: Mapping[str, Any]) -> None:
+        """Assign the values to the row's fields. Raise InvalidLimit if the row can't be saved with them."""
+        if reason := getattr(row, "read_only_reason", None):
+            raise InvalidLimit(what, reason)
+        for name, value in values.items():
+            setattr(row, name, value)
+        try:
+            row.full_clean(validate_unique=False, validate_constraints=False)
+        except ValidationError as error:
+            raise InvalidLimit(what, " ".join(error.messages)) from None
 
     def _convert(self, what: str, given: Mapping[str, Any]) -> dict[str, Any]:
         """Convert options to {field name: value}. Raise InvalidLimit for an unknown or invalid option."""
@@ -120,8 +149,9 @@ class SettableQuerySet(PinnedQuerySet[M]):
         for option in given:
             name = self.fields_by_option.get(option, option)
             if name not in fields:
-                hint = suggestion(option, [*self.fields_by_option, *fields], "names")
-                raise InvalidLimit(what, f"unknown option {option!r}{hint}")
+                known = [*self.fields_by_option, *fields]
+                hint = suggestion(option if isinstance(option, str) else "", known, "names")
+                raise InvalidLimit(what, f"unknown option {quoted(option)}{hint}")
             other = options.setdefault(name, option)
             if other != option:
                 raise InvalidLimit(what, f"{option} and {other} are mutually exclusive; pass only one")
@@ -174,15 +204,6 @@ def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
             )
         return seconds
     return check_integer(name, value)
-
-
-def _validate(what: str, row: models.Model) -> None:
-    if reason := getattr(row, "read_only_reason", None):
-        raise InvalidLimit(what, reason)
-    try:
-        row.full_clean(validate_unique=False, validate_constraints=False)
-    except ValidationError as error:
-        raise InvalidLimit(what, " ".join(error.messages)) from None
 
 
 def counted(rows: models.QuerySet[Any], column: str) -> Coalesce:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import logging
+import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from datetime import UTC, datetime, timedelta
@@ -34,8 +34,8 @@ from django_durable.database.statements import ClockTimestamp, Seconds, aware, t
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models.base import (
+    Declarable,
     OnPostgreSQL,
-    Settable,
     SettableQuerySet,
     at_least_one,
     complete_rate,
@@ -47,16 +47,18 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.planner.limits import Rate, ScopeLimits, ScopeUsage, limit_bucket, validate_period
 
 INVALID_PATTERN = "A pattern must end with *, and contain no other *."
-NOT_A_PATTERN = (
-    "The limit of %r applies only to that exact key. To limit each key with this prefix, pass pattern=True "
-    "(--pattern on the command line)."
+AMBIGUOUS_KEY = (
+    "this would limit only that exact key. To limit each key with a prefix, end the prefix with * and set "
+    "pattern to True (--pattern). If you mean the exact key, set pattern to False (--no-pattern)"
+)
+NO_HOLD_ON_PATTERN = (
+    "a pattern cannot be put on hold; pass one of its keys. If this is an exact key, first give it a limit "
+    "with pattern=False"
 )
 UNIX_TIME = 1_000_000_000  # A hold this long (31 years) is probably a Unix timestamp passed by mistake.
 # The holds with this prefix are pauses of workflows (see `pause`). No limit key can contain a tab.
 PAUSE_PREFIX = "pause\t"
 LATE_WAITER = timedelta(minutes=1)
-
-logger = logging.getLogger("django_durable.limits")
 
 
 def validate_key(value: str) -> None:
@@ -64,6 +66,11 @@ def validate_key(value: str) -> None:
         check_identifier("limit key", value)
     except InvalidIdentifier as error:
         raise ValidationError(str(error)) from error
+
+
+def looks_like_pattern(key: str) -> bool:
+    """Return whether a key seems to stand for many, like "customer:*" and "customer:{customer_id}"."""
+    return re.search(r"\*|\{[\w.]+\}", key) is not None
 
 
 class LimitInUse(NamedTuple):
@@ -158,7 +165,7 @@ def count_waiting_steps(using: str, *, by_limit: bool = False) -> Counter[str]:
     return of_limits
 
 
-def _wake_waiters(keys: Collection[str], using: str) -> None:
+def wake_waiters(keys: Collection[str], using: str) -> None:
     """Wake steps that wait for these limit keys, because a changed limit may let them start earlier."""
     prefixes = text_array(key[:-1] for key in keys if key.endswith("*"))
     woken = statements.fetch("update_woken_by_limit", {"keys": text_array(keys), "prefixes": prefixes}, using)
@@ -198,11 +205,13 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         * `rate_limit` (or `max_starts`): how many runs or steps may start in each period.
         * `rate_period` (or `per`): that period, as a timedelta or a number of seconds.
 
-        Omitted values are left unchanged, and None removes a value. Raise InvalidLimit if a value is invalid.
-        `update()` and `bulk_create()` bypass this validation, except for the table's constraints.
+        Omitted values are left unchanged, and None removes a value. Raise InvalidLimit if a value is invalid,
+        or if the key is declared in `DURABLE["LIMITS"]`. `update()` and `bulk_create()` bypass this
+        validation, except for the table's constraints.
 
         With `pattern=True`, the key must end with `*`. The limit then applies separately to each key with
-        that prefix, unless that key has a limit of its own or matches a longer pattern.
+        that prefix, unless that key has a limit of its own or matches a longer pattern. A new key that
+        contains `*` or a placeholder such as `{id}` requires this option, even if it is False.
 
         Workers apply the change as soon as it is committed. If the key had no limit before, the runs that a
         worker is just taking are unaffected, and runs that have already started don't count toward the rate.
@@ -212,11 +221,12 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
             Limit.objects.set("stripe", rate_limit=100, rate_period=60)
             Limit.objects.set("account:*", pattern=True, concurrency=2)
         """
-        check_identifier("limit key", key)
-        limit = self.upsert(key, limits)
-        if limit.looks_like_pattern and "pattern" not in limits:
-            logger.warning(NOT_A_PATTERN, key, extra={"event": "not_a_pattern", "limit_key": key})
-        return limit
+        return self.upsert(check_identifier("limit key", key), limits)
+
+    def _fill(self, what: str, row: Limit, values: Mapping[str, Any]) -> None:
+        super()._fill(what, row, values)
+        if row._state.adding and "pattern" not in values and looks_like_pattern(row.key):
+            raise InvalidLimit(what, AMBIGUOUS_KEY)
 
     async def aset(self, key: str, /, **limits: Any) -> Limit:
         """The async version of `set()`."""
@@ -224,7 +234,10 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
 
     def clear(self, key: str) -> bool:
         """Remove the concurrency limit and rate limit of a limit key, and return whether it had any."""
-        return bool(self.here.filter(pk=check_identifier("limit key", key)).delete()[0])
+        limit = self.here.filter(pk=check_identifier("limit key", key)).first()
+        if limit is not None and (reason := limit.read_only_reason):
+            raise InvalidLimit(f"limit {key!r}", reason)
+        return limit is not None and bool(limit.delete()[0])
 
     async def aclear(self, key: str) -> bool:
         """The async version of `clear()`."""
@@ -245,11 +258,8 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
             Limit.objects.hold("stripe", timedelta(minutes=5))
         """
         params: dict[str, Any] = {"key": check_identifier("limit key", key), "until": None, "seconds": None}
-        if key.endswith("*"):
-            if self.here.filter(pk=key, pattern=True).exists():
-                raise InvalidLimit(f"limit {key!r}", "a pattern cannot be put on hold; pass one of its keys")
-            extra = {"event": "not_a_pattern", "limit_key": key}
-            logger.warning("The hold on %r applies only to that exact key.", key, extra=extra)
+        if looks_like_pattern(key) and not self.here.filter(pk=key, pattern=False).exists():
+            raise InvalidLimit(f"limit {key!r}", NO_HOLD_ON_PATTERN)
         if isinstance(until, datetime):
             params["until"] = check_aware_datetime("until", until)
             if until - datetime.now(UTC) > LONGEST_DURATION:
@@ -277,7 +287,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         deleted = hold.delete()[0]
         if not deleted:
             return False
-        _wake_waiters([key], using)
+        wake_waiters([key], using)
         notify_workers(using, ANYTHING if _is_key_of_task(key) else RUNS_AND_TIMERS)
         return True
 
@@ -288,13 +298,13 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
     def update(self, **values: Any) -> int:
         keys, using = self._read_keys_to_change()
         changed = super().update(**values)
-        _wake_waiters(keys, using)
+        wake_waiters(keys, using)
         return changed
 
     def delete(self) -> tuple[int, dict[str, int]]:
         keys, using = self._read_keys_to_change()
         deleted = super().delete()
-        _wake_waiters(keys, using)
+        wake_waiters(keys, using)
         return deleted
 
     delete.queryset_only = True  # type: ignore[attr-defined]
@@ -377,7 +387,7 @@ else:
         pass
 
 
-class Limit(Settable):
+class Limit(Declarable):
     """The concurrency limit and rate limit shared by all runs with one limit key.
 
     With `pattern=True`, the key is a wildcard such as "user:*". Each matching key is then limited separately,
@@ -408,8 +418,10 @@ class Limit(Settable):
         db_default=False,
         help_text=_("Apply this limit to each key that begins with the text before the final *."),
     )
+    code_owned = models.BooleanField(default=False, db_default=False, editable=False)
 
     objects = LimitManager()
+    setting = "LIMITS"
 
     class Meta(OnPostgreSQL):
         db_table = "durable_limit"
@@ -437,23 +449,18 @@ class Limit(Settable):
 
     def save(self, *, using: str | None = None, **options: Any) -> None:
         super().save(using=using, **options)
-        _wake_waiters([self.key], str(self._state.db))
+        wake_waiters([self.key], str(self._state.db))
 
     def delete(self, using: Any = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
         key = self.key
         using = using or self._state.db or routing.current()
         deleted = super().delete(using, keep_parents)
-        _wake_waiters([key], using)
+        wake_waiters([key], using)
         return deleted
 
     @property
     def as_limits(self) -> ScopeLimits:
         return ScopeLimits(self.max_running, None, self.max_starts, self.window)
-
-    @property
-    def looks_like_pattern(self) -> bool:
-        """Whether the key ends with `*` although `pattern` is False, which is usually a mistake."""
-        return self.key.endswith("*") and not self.pattern
 
     def clean(self) -> None:
         if self.pattern and not (self.key.endswith("*") and self.key.count("*") == 1):
@@ -509,7 +516,8 @@ class LimitHold(models.Model):
 class RateWaiter(models.Model):
     """A step call that is waiting to start, because its limit key is at its rate limit or paused.
 
-    The calls that wait for one key start in the order of their ids.
+    The calls that wait for one key start in the order of their ids. For a retry that waits for the rate of
+    its run's queue or partition, `key` is the bucket of that rate.
     """
 
     id = models.BigAutoField(primary_key=True)

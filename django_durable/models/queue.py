@@ -18,15 +18,24 @@ from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import InvalidIdentifier
 from django_durable.models.base import (
+    Declarable,
     OnPostgreSQL,
-    Settable,
     SettableQuerySet,
     at_least_one,
     complete_rate,
     valid_period,
 )
 from django_durable.models.fields import KeyField
-from django_durable.planner.limits import COUNTS, LIMITS, PERIODS, QueueLimits, validate_queue_limits
+from django_durable.models.limit import wake_waiters
+from django_durable.planner.limits import (
+    COUNTS,
+    LIMITS,
+    PERIODS,
+    QueueLimits,
+    partition_bucket,
+    queue_bucket,
+    validate_queue_limits,
+)
 
 DEFAULT_QUEUE = "default"
 SHORTEST_POLL, LONGEST_POLL = 0.01, 86_400  # seconds
@@ -103,7 +112,7 @@ else:
         pass
 
 
-class Queue(Settable):
+class Queue(Declarable):
     """One queue. If a run's queue has no row, the run waits until the row is created."""
 
     name = KeyField(_("name"), primary_key=True, validators=[validate_name])
@@ -156,6 +165,7 @@ class Queue(Settable):
     updated_at = models.DateTimeField(auto_now=True)
 
     objects = QueueManager()
+    setting = "QUEUES"
 
     class Meta(OnPostgreSQL):
         db_table = "durable_queue"
@@ -176,6 +186,12 @@ class Queue(Settable):
     def __str__(self) -> str:
         return self.name
 
+    def save(self, *, using: str | None = None, **options: Any) -> None:
+        is_new = self._state.adding
+        super().save(using=using, **options)
+        if not is_new:
+            wake_waiters([queue_bucket(self.name), partition_bucket(self.name, "*")], str(self._state.db))
+
     @property
     def as_limits(self) -> QueueLimits:
         """The queue's limits and options, for the code that chooses which runs to claim."""
@@ -185,14 +201,6 @@ class Queue(Settable):
     @property
     def has_limits(self) -> bool:
         return any(getattr(self, limit) is not None for limit in LIMITS)
-
-    @property
-    def read_only_reason(self) -> str | None:
-        if not self.code_owned:
-            return None
-        return (
-            "it is declared in DURABLE['QUEUES']. Change its limits there, because each migrate resets them"
-        )
 
     def clean(self) -> None:
         if faults := validate_queue_limits(self.as_limits):
@@ -214,6 +222,7 @@ class Turn(models.Model):
     change_seq = models.BigIntegerField(
         null=True, db_comment="Order of changes; null once a worker has checked the key"
     )
+    granted_at = models.DateTimeField(null=True, db_comment="When a worker gave it the turn")
 
     class Meta(OnPostgreSQL):
         db_table = "durable_turn"

@@ -26,6 +26,7 @@ from django_durable.database.triggers import require_triggers
 from django_durable.exceptions.messages import first_line
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.repair import repair_worker_databases
+from django_durable.models.sync import sync_limits
 from django_durable.registry import isolated_steps, workflows
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool.event_loop import DATABASE_THREADS
@@ -42,7 +43,7 @@ FEW_CONNECTIONS = (
     "This worker needs up to %d connections to database %r, but only %d are available (%d are missing), "
     "so runs will wait for one. Raise %s, or lower --slots."
 )
-REPAIR_POSTPONED = "Could not check database %r for a restore. The worker will do so before it registers: %s"
+REPAIR_POSTPONED = "Could not prepare database %r. The worker will do so before it registers: %s"
 UNCOUNTED = "Could not check how many connections database %r has left: %s"
 TOO_FEW_CONNECTIONS = (
     "A worker needs at least {} connections to database {!r}, but only {} are available. Raise {}, "
@@ -87,13 +88,14 @@ def wait_for_migrations(using: str, requests: StopRequests, timeout: float = MIG
 
 
 def prepare_database(using: str) -> None:
-    """Check that the triggers exist, and repair the database if it was restored from a backup.
+    """Check that the triggers exist, repair the database after a restore, and write the declared limits.
 
     Raise ImproperlyConfigured if a problem can't be fixed automatically.
     """
     require_triggers(using)
     try:
         repair_worker_databases(using)
+        sync_limits(using)
     except DatabaseError as error:  # such as on a standby that has yet to be promoted
         logger.info(REPAIR_POSTPONED, using, first_line(error), extra={"event": "repair_postponed"})
 

@@ -8,6 +8,7 @@ from collections import Counter
 from uuid import uuid4
 
 import pytest
+from django.core.management import CommandError
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
@@ -17,6 +18,7 @@ from django_durable.claims.claimer import Claimer
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.exceptions import InvalidLimit, InvalidOption
 from django_durable.models import Limit, RateStart
+from django_durable.models.limit import read_holds
 from django_durable.planner.limits import QueueLimits
 from django_durable.testing import drain, shift
 from django_durable.worker.maintenance.retention import Pruner
@@ -53,7 +55,7 @@ def test_an_exact_limit_overrides_patterns_and_the_longest_pattern_wins():
 
 
 def test_no_character_is_a_wildcard_except_the_star_in_a_pattern_limit():
-    Limit.objects.set("a*", max_running=1)
+    Limit.objects.set("a*", max_running=1, pattern=False)
     Limit.objects.set("%_\\*", max_running=1, pattern=True)
     enqueue("a*", "ab", "%_\\1", "xy\\1")
     assert claim_by_key() == {"a*": 1, "ab": 4, "%_\\1": 1, "xy\\1": 4}
@@ -63,6 +65,33 @@ def test_no_character_is_a_wildcard_except_the_star_in_a_pattern_limit():
 def test_a_pattern_must_have_exactly_one_star_at_its_end(key):
     with pytest.raises(InvalidLimit, match="must end with"):
         Limit.objects.set(key, max_running=1, pattern=True)
+
+
+@pytest.mark.parametrize("key", ["customer:*", "*", "customer:*:api", "customer:{customer.pk}"])
+def test_a_new_key_that_looks_like_a_pattern_must_say_whether_it_is_one(key, admin_client):
+    with pytest.raises(InvalidLimit, match="set pattern to True"):
+        Limit.objects.set(key, concurrency=1)
+    with pytest.raises(CommandError, match="--no-pattern"):
+        durable_limits("set", key, "--concurrency", "1")
+    with pytest.raises(InvalidLimit, match="one of its keys"):
+        Limit.objects.hold(key, 60)
+    response = admin_client.post("/admin/durable/limit/add/", {"key": key, "max_running": 1})
+    assert list(response.context["adminform"].form.errors) == ["pattern"]
+    assert (Limit.objects.count(), read_holds("default")) == (0, {})
+    Limit.objects.set(key, concurrency=1, pattern=False)
+    assert Limit.objects.set(key, concurrency=2).pattern is False
+    Limit.objects.hold(key, 60)
+    assert list(read_holds("default")) == [key]
+
+
+def test_the_admin_adds_a_pattern_and_edits_an_exact_key_with_a_star(admin_client):
+    Limit.objects.set("a*", concurrency=1, pattern=False)
+    admin_client.post("/admin/durable/limit/add/", {"key": "b*", "max_running": 1, "pattern": "on"})
+    admin_client.post("/admin/durable/limit/a*/change/", {"max_running": 2})
+    assert list(Limit.objects.values_list("key", "max_running", "pattern")) == [
+        ("a*", 2, False),
+        ("b*", 1, True),
+    ]
 
 
 def test_the_start_and_hold_methods_reject_pattern_limits():

@@ -62,7 +62,7 @@ def receive(key):
 
 
 def wait_for_rate(key):
-    request = StartRequest(key, 1, "step", str(uuid4()), None)
+    request = StartRequest({key: 1}, "step", str(uuid4()), None)
     assert take_start(request, "default").due is not None
     RateWaiter.objects.filter(call=request.call).delete()
     in_flight = InFlight("default", QueueLimits(any_keys=True), uuid4(), OldestInFlight())
@@ -123,7 +123,7 @@ def test_queries_for_steps_waiting_on_a_rate_limit_skip_dead_index_entries(setti
     settings.DURABLE = {"FULL_DISCOVERY_INTERVAL": 600}
     monkeypatch.setattr(oldest_waiters, "_expires", 0)
     Limit.objects.set("busy", rate_limit=1, rate_period=3600)
-    take_start(StartRequest("busy", 1, "step", "first", None), "default")
+    take_start(StartRequest({"busy": 1}, "step", "first", None), "default")
     assert 0 < count_entries_after_many_uses(wait_for_rate, "durable_rate_waiter_line") < USES / 2
 
 

@@ -25,9 +25,8 @@ from django_durable import Options, Status, Step, Workflow, control, decorators,
 from django_durable.admin import enqueue_selection
 from django_durable.core.options import NAMES
 from django_durable.core.retry import RetryPolicy
-from django_durable.models import Limit
+from django_durable.models import Limit, Queue
 from django_durable.models.limit import LimitQuerySet
-from django_durable.models.sync import DECLARABLE_FIELDS
 from django_durable.payloads import supported_types
 from django_durable.tasks import DurableTask, backend, declaration
 from django_durable.testing import advance, drain, fail_step
@@ -166,7 +165,9 @@ def limits(heading):
 
 def test_each_limit_of_a_queue_is_listed_with_its_default():
     assert limits("Limits of a queue") == {
-        name: field.get_default() for name, field in DECLARABLE_FIELDS.items()
+        field.name: field.get_default()
+        for field in Queue._meta.fields
+        if field.editable and not field.primary_key
     }
 
 

@@ -10,7 +10,7 @@ from django.db import IntegrityError, transaction
 
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.models import Limit, LimitInUse, Queue, WorkflowStatus
-from django_durable.models.sync import declared_queues, sync_queues
+from django_durable.models.sync import declared_queues, sync_limits
 from tests.factories import QueueFactory
 from tests.support.worker_jobs import claim_ready, execute_claimed
 from tests.testapp.workflows import echo
@@ -223,7 +223,7 @@ class TestQueueLimits:
 
     def test_the_limits_of_a_queue_declared_in_the_settings_cannot_be_changed(self, settings):
         settings.DURABLE = {"QUEUES": {"mail": {"concurrency": 5}}}
-        sync_queues(using="default")
+        sync_limits("default")
         for change in (lambda: Queue.objects.set("mail", concurrency=6), lambda: Queue.objects.clear("mail")):
             with pytest.raises(InvalidLimit, match=r"declared in DURABLE\['QUEUES'\]"):
                 change()
@@ -233,7 +233,7 @@ class TestQueueLimits:
         rates = {"rate_limit": 1, "rate_period": 1, "partition_rate_limit": 100, "partition_rate_period": 60}
         settings.DURABLE = {"QUEUES": {"mail": rates}}
         with pytest.raises(Exception, match=r"100 in 1 min"):
-            sync_queues(using="default")
+            sync_limits("default")
 
     def test_an_edited_queue_limit_applies_from_the_next_claim(self, db):
         Queue.objects.set("default", concurrency=2)

@@ -11,7 +11,7 @@ from django.db import connection, transaction
 
 from django_durable.checks import check_settings
 from django_durable.models import Queue
-from django_durable.models.sync import sync_queues
+from django_durable.models.sync import sync_limits
 
 pytestmark = pytest.mark.django_db
 
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.django_db
 def declare(settings):
     def declare(**queues):
         settings.DURABLE = {"QUEUES": queues}
-        sync_queues(using="default")
+        sync_limits("default")
 
     return declare
 
@@ -69,23 +69,14 @@ def test_syncing_queues_keeps_edits_to_the_default_queue(declare):
     ("queues", "told"),
     [
         ({"mail": {"concurency": 5}}, "did you mean 'concurrency'?"),
-        ({"mail": {"limit_of_everything": 5}}, "known limits: concurrency"),
-        (
-            {"mail": {"concurrency": True}},
-            "['concurrency']",
-        ),
-        (
-            {"mail": {"concurrency": 2.5}},
-            "['concurrency']",
-        ),
-        (
-            {"mail": {"concurrency": 0}},
-            "['concurrency']",
-        ),
+        ({"mail": {"limit_of_everything": 5}}, "known names: concurrency"),
+        ({"mail": {"concurrency": True}}, "concurrency must"),
+        ({"mail": {"concurrency": 2.5}}, "concurrency must"),
+        ({"mail": {"concurrency": 0}}, "concurrency must"),
         ({"mail": {"rate_limit": 5}}, "period"),
         ({"mail": {"concurrency": 2, "worker_concurrency": 3}}, "cannot be above the concurrency (2)"),
-        ({"mail": {"fair": 1}}, "['fair']"),
-        ({"mail": {"fair": None}}, "['fair']"),
+        ({"mail": {"fair": 1}}, "fair must"),
+        ({"mail": {"fair": None}}, "fair must"),
         ({"mail": {"rate_limit": 5, "rate_period": 1e20}}, "36525 days"),
         (
             {"mail": {"rate_limit": 5, "rate_period": 10**20}},
@@ -94,7 +85,7 @@ def test_syncing_queues_keeps_edits_to_the_default_queue(declare):
         ({"mail": {"rate_limit": 5, "rate_period": -1}}, "36525"),
         (
             {"mail": {"partition_rate_limit": 5, "partition_rate_period": 10**400}},
-            "['partition_rate_period'] must",
+            "partition_rate_period must",
         ),
         (
             {"mail": {"polling_interval": 10**400}},
@@ -106,7 +97,7 @@ def test_syncing_queues_keeps_edits_to_the_default_queue(declare):
         ),
         (
             {"mail": {"concurrency": 1, "worker_concurrency": 10**5000}},
-            "['worker_concurrency'] must be an integer",
+            "worker_concurrency must be an integer",
         ),
         ({"mail": 10**5000}, "type int"),
         ({"mail": {10**5000: 1}}, "of type int"),
@@ -118,7 +109,7 @@ def test_syncing_queues_keeps_edits_to_the_default_queue(declare):
 def test_an_invalid_queue_setting_is_reported_with_its_key_and_creates_no_queue(settings, queues, told):
     settings.DURABLE = {"QUEUES": queues}
     with pytest.raises(ImproperlyConfigured) as refused:
-        sync_queues(using="default")
+        sync_limits("default")
     assert told in str(refused.value)
     assert f"DURABLE['QUEUES'][{next(iter(queues))!r}]" in str(refused.value)
     assert [(fault.id, fault.msg) for fault in check_settings()] == [("durable.E003", str(refused.value))]

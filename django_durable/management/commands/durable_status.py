@@ -84,6 +84,7 @@ def collect_status(using: str) -> dict[str, Any]:
                 "cause": each.cause,
                 "queue": each.queue,
                 **({"workflow": each.workflow} if each.workflow else {}),
+                **({"limit_key": each.limit_key} if each.limit_key else {}),
                 "is_pause": each.is_pause,
                 "runs": each.runs.number,
                 "text": _describe_problem(each),

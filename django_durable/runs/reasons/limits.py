@@ -21,7 +21,7 @@ from django_durable.core.states import Status
 from django_durable.database.statements import aware
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.models.limit import KeyLimit, RateWaiter, count_usage, read_limits
-from django_durable.planner.limits import ScopeLimits, ScopeUsage
+from django_durable.planner.limits import ScopeLimits, ScopeUsage, get_queue_of_bucket
 from django_durable.planner.ordering import StoppedBy
 from django_durable.runs.reasons.causes import Cause, Reason, format_rate, format_time
 
@@ -198,10 +198,13 @@ def explain_waiting_steps(ids: Sequence[str], using: str) -> dict[str, list[Reas
             text = _("Step %(step)s is waiting.") % {"step": waiter.step}
             reason = replace(hold, text=f"{text} {hold.text}")
         elif limit.rate is not None and due.timestamp() > limit.now:
-            words = {"step": waiter.step, "key": limit.key, "rate": format_rate(*limit.rate)}
-            text = _("Step %(step)s is waiting for the rate limit of key '%(key)s' (%(rate)s).") % words
-            facts: dict[str, Any] = {"until": due, "limit": limit.max_starts, "limit_key": limit.key}
-            reason = Reason(cause=Cause.RATE_FULL, text=text, **facts)
+            if queue := get_queue_of_bucket(limit.key):
+                text = _("Step %(step)s is waiting for a rate limit of queue '%(queue)s' (%(rate)s).")
+            else:
+                text = _("Step %(step)s is waiting for the rate limit of key '%(key)s' (%(rate)s).")
+            text %= {"step": waiter.step, "key": limit.key, "queue": queue, "rate": format_rate(*limit.rate)}
+            names: dict[str, Any] = {"queue": queue} if queue else {"limit_key": limit.key}
+            reason = Reason(cause=Cause.RATE_FULL, text=text, until=due, limit=limit.max_starts, **names)
         else:
             continue
         found.setdefault(str(waiter.workflow_id), []).append(reason)

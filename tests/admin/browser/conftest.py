@@ -16,7 +16,7 @@ from django.test import Client
 from django.test.utils import override_settings
 from pytest_django.live_server_helper import LiveServer
 
-from django_durable.models.sync import sync_queues
+from django_durable.models.sync import sync_limits
 from django_durable.registry import workflows
 from tests.admin.incident.settings import DURABLE
 
@@ -132,7 +132,7 @@ def incident(django_db_setup: None, django_db_blocker: Any) -> Iterator[dict[str
                     contents[table] = b"".join(rows)
         finally:
             cursor.execute(f"TRUNCATE {', '.join(tables)}")
-            sync_queues(using="default")
+            sync_limits("default")
     yield contents
     for declaration in [each for each in workflows if id(each) not in before]:
         workflows.remove(declaration)

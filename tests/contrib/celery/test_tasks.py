@@ -224,6 +224,16 @@ def test_a_rate_limit_is_enforced_across_workers():
 
 
 @pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_a_declared_limit_takes_precedence_over_the_rate_limit_of_a_task(settings):
+    settings.DURABLE = {"LIMITS": {"celery:limited": {"rate_limit": 2, "rate_period": 60}}}
+    for number in range(3):
+        project.limited.delay(number)
+    call_command("run_queues", "--burst", "--slots=1")
+    assert calls == [0, 1]
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(("before", "after"), [(None, "9/s"), ("9/s", None), ("9/s", "99/s")])
 def test_a_deploy_can_change_the_rate_limit_of_a_task_that_is_retrying(monkeypatch, before, after):
     monkeypatch.setattr(flaky, "rate_limit", before)

@@ -1,12 +1,8 @@
 from __future__ import annotations
 
-import sys
 from unittest.mock import Mock
 
 import pytest
-from django.apps import apps
-from django.db import connection
-from django.dispatch import Signal
 
 from django_durable import Status, retrieve
 from django_durable.exceptions import InvalidLimit
@@ -25,9 +21,7 @@ def page(load_page):
 
 
 def test_a_rate_limit_delays_runs_until_it_is_raised_or_cleared(page):
-    page.run_snippet("rate_limit=100")
-    assert Limit.objects.get().max_starts == 100
-    Limit.objects.set("stripe", rate_limit=4)
+    Limit.objects.set("stripe", rate_limit=4, rate_period=60)
     for order_id in range(8):
         page.charge.enqueue(order_id)
     assert drain() == 4
@@ -38,10 +32,11 @@ def test_a_rate_limit_delays_runs_until_it_is_raised_or_cleared(page):
     assert Limit.objects.clear("stripe") is False
 
 
-def test_a_pattern_limit_applies_to_each_customer_without_an_explicit_limit(page):
-    page.run_snippet("rate_limit=100")
-    page.run_snippet("pattern=True")
-    assert [use.max_running for use in Limit.objects.in_use(["customer:3", "customer:7"])] == [1, 5]
+def test_the_declared_limits_apply_to_their_keys_and_to_each_customer(page, settings):
+    settings.DURABLE = page.DURABLE
+    drain()
+    limits = Limit.objects.in_use(["customer:3", "customer:7", "stripe"])
+    assert [(use.max_running, use.max_starts) for use in limits] == [(1, None), (5, None), (3, 100)]
 
 
 def test_queues_come_from_the_settings_or_from_code(page, settings):
@@ -71,8 +66,8 @@ def test_invalid_limits_are_rejected(db, model, limits, word):
         model.objects.set("mail", **limits)
 
 
-def test_the_checkout_example_pauses_after_a_429_and_rate_limits_mail_by_recipient_count(page):
-    page.run_snippet("rate_limit=100")
+def test_the_checkout_example_pauses_after_a_429_and_rate_limits_mail_by_recipient_count(page, settings):
+    settings.DURABLE = page.DURABLE
     Limit.objects.set("mail:7", max_starts=3, per=60)
     page.payments.charge.side_effect = [None, TooManyRequests, None, None]
     runs = [page.checkout.enqueue(order_id, 7, ["ann", "bob"]) for order_id in range(3)]
@@ -83,23 +78,6 @@ def test_the_checkout_example_pauses_after_a_429_and_rate_limits_mail_by_recipie
         drain()
         assert page.mail.send.call_count == sent
     assert {run.status for run in runs} == {Status.SUCCEEDED}
-
-
-def test_migrate_creates_the_limit_and_keeps_a_later_change(page, monkeypatch):
-    signal, sender = Signal(), apps.get_app_config("durable")
-    monkeypatch.setattr(sys.modules["shop.apps"], "post_migrate", signal)
-    page.ShopConfig("shop", sys.modules[__name__]).ready()
-    signal.send(sender, using="default")
-    assert Limit.objects.get(key="stripe").max_running == 3
-    Limit.objects.set("stripe", concurrency=1)
-    signal.send(sender, using="default")
-    assert Limit.objects.get(key="stripe").max_running == 1
-
-
-def test_the_receiver_skips_a_database_without_the_table(page, monkeypatch):
-    monkeypatch.setattr(connection.introspection, "table_names", list)
-    page.create_limits("default")
-    assert not Limit.objects.exists()
 
 
 def test_a_key_comes_from_the_arguments_or_from_using(page):

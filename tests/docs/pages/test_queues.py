@@ -8,7 +8,7 @@ import pytest
 
 from django_durable import BackgroundWorker, Status, control, retrieve
 from django_durable.management.commands.run_queues import Command
-from django_durable.models.sync import sync_queues
+from django_durable.models.sync import sync_limits
 from django_durable.testing import advance, drain, shift
 from tests.docs.blocks import commands_to_run
 
@@ -19,7 +19,7 @@ def page(load_page, settings):
     invoices = Mock(send=lambda order_id, language: f"{order_id} in {language}")
     page = load_page("flow/queues.md", invoices=invoices, mail=Mock(), exports=Mock())
     settings.DURABLE = page.DURABLE
-    sync_queues(using="default")
+    sync_limits("default")
     return page
 
 

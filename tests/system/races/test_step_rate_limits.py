@@ -20,7 +20,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def ask(call):
-    return take_start(StartRequest("k:1", 1, "step", call, None), "default").due
+    return take_start(StartRequest({"k:1": 1}, "step", call, None), "default").due
 
 
 @pytest.fixture(params=["k:1", "k:*"])

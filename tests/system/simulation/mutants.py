@@ -182,20 +182,20 @@ MUTANTS = {
         ("pattern",),
     ),
     "retry-not-counted": Mutant(
-        in_source(
-            StepCall.run, "self.step.limit_key is not None", "self.step.limit_key and not self.failures"
-        ),
+        in_source(StepCall.run, "self.needs_start", "self.needs_start and not self.failures"),
         "exceed . starts",
         ("step_rate",),
     ),
     "cost-ignored": Mutant(
-        in_source(rates._take_start, "] * request.cost}", "]}"), "exceed . starts", ("step_rate",)
+        in_source(rates._take_start, "range(request.costs[key])", "range(1)"),
+        "exceed . starts",
+        ("step_rate",),
     ),
     "wait-keeps-slot": Mutant(
         in_source(limits.wait_in_body, "+ context.suspend_after", "+ 5"), "kept its slot", ("step_rate",)
     ),
     "wait-costs-attempt": Mutant(
-        in_source(call.RecordedStepCall.wait_for_limit, "yield from", "self.failures += 1; yield from"),
+        in_source(call.RecordedStepCall.wait_for_limits, "yield from", "self.failures += 1; yield from"),
         "has cost",
         ("step_rate",),
     ),

@@ -375,17 +375,6 @@ def test_the_step_decorator_rejects_an_invalid_limit_key_or_cost(options, error)
         step(name="call", **options)(lambda account: None)
 
 
-def test_a_new_limit_key_with_an_asterisk_causes_a_warning_without_the_pattern_argument(admin_client, caplog):
-    Limit.objects.set("shop:*", max_running=1, pattern=True)
-    Limit.objects.set("shop:*", max_running=2)
-    Limit.objects.set("literal*", max_running=1, pattern=False)
-    assert not caplog.records
-    Limit.objects.set("customer:*", max_running=1)
-    assert "pattern=True" in caplog.text
-    response = admin_client.post("/admin/durable/limit/add/", {"key": "a:*", "max_running": 1}, follow=True)
-    assert "warning" in [message.level_tag for message in response.context["messages"]]
-
-
 class TestHold:
     @pytest.mark.parametrize("rate", [None, 100])
     @pytest.mark.parametrize("end", ["time", "lift"])

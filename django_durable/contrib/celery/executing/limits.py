@@ -56,4 +56,6 @@ def write_rate_limits() -> None:
             per_second = rate(task.rate_limit)
             starts = max(int(per_second), 1)  # Celery spreads the starts evenly, so the window must be short.
             for alias in control.databases():
-                Limit.objects.using(alias).set(key, rate_limit=starts, rate_period=starts / per_second)
+                limits = Limit.objects.using(alias)
+                if not limits.filter(pk=key, code_owned=True).exists():  # DURABLE["LIMITS"] takes precedence.
+                    limits.set(key, rate_limit=starts, rate_period=starts / per_second)

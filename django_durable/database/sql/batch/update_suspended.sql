@@ -45,6 +45,12 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
                 SELECT true FROM durable_rate_waiter AS t WHERE t.workflow_id = w.id AND {{waiter_is_timely}} LIMIT 1
             ) AND (SELECT true FROM durable_rate_start AS s WHERE s.bucket = E'limit\x1f' || w.limit_key LIMIT 1)
             THEN w.claim_seq
+            -- The same goes for a step that is waiting for the rate of the run's queue or partition.
+            WHEN (
+                SELECT true FROM durable_rate_waiter AS t
+                WHERE t.workflow_id = w.id AND {{waiter_is_timely}} AND strpos(t.key, E'\x1f') > 0 LIMIT 1
+            )
+            THEN w.claim_seq
         END,
         updated_at = clock_timestamp(), {{unclaimed_columns}}
     FROM asleep

@@ -72,7 +72,7 @@ WITH changed AS MATERIALIZED (
 ), granted AS (
     -- Give the turn to each run that was locked.
     UPDATE durable_turn AS t
-    SET state = 'current', change_seq = NULL
+    SET state = 'current', change_seq = NULL, granted_at = statement_timestamp()
     WHERE t.workflow_id = ANY(ARRAY(SELECT workflow_id FROM locked WHERE awaits_turn IS NOT NULL))
         AND t.state || '' = 'waiting'
     RETURNING t.workflow_id, t.key

@@ -12,7 +12,7 @@ from django.core.management.commands import flush
 from django.db import connections, transaction
 from django.db.backends.utils import CursorWrapper
 
-from django_durable.models.sync import sync_queues
+from django_durable.models.sync import sync_limits_after_migrate
 
 KEPT = {"django_content_type", "auth_permission"}  # a migrate would write the same rows again
 LITTLE = 128 * 1024  # bytes
@@ -25,7 +25,7 @@ class Command(flush.Command):
         with transaction.atomic(using=database), connections[database].cursor() as cursor:
             _empty(cursor, sorted({*tables} - KEPT))
         if not options.get("inhibit_post_migrate"):
-            sync_queues(using=database)
+            sync_limits_after_migrate(using=database)
 
 
 def _empty(cursor: CursorWrapper, tables: list[str]) -> None:

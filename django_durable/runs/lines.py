@@ -1,0 +1,37 @@
+"""Finds the limit keys whose ordered runs wait behind one that makes no progress."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import NamedTuple
+
+from django.utils.translation import gettext as _
+
+from django_durable.core.durations import LONGEST_DURATION, in_whole_units
+from django_durable.database import statements
+from django_durable.models.pause import list_paused_names, read_pauses
+
+MAX_LINES = 10  # how many are returned; an outage of one service may hold up the runs of every key
+
+
+class StuckLine(NamedTuple):
+    key: str
+    head: str  # the id of the run that has the turn
+    cause: str  # the id of the run that makes no progress: the head, or one that the head waits for
+    stuck_for: timedelta
+    waiting: int  # how many runs are behind the head
+
+    def __str__(self) -> str:
+        text = _("The ordered runs of key '%(key)s' have been stuck behind run '%(id)s' for %(time)s.")
+        return text % {"key": self.key, "id": self.head, "time": in_whole_units(self.stuck_for)}
+
+
+def find_stuck_lines(using: str, patience: timedelta, most: int = 10_000) -> list[StuckLine]:
+    """Return the lines that have been stuck the longest, among the first `most` keys that have waiting runs.
+
+    A run that has failed or snoozed holds its line up at once, and one that is queued or running after
+    `patience`. Pauses, delays and other intended waits don't count.
+    """
+    paused = list_paused_names(read_pauses(using)) or None
+    params = {"most": most, "lines": MAX_LINES, "patience": min(patience, LONGEST_DURATION), "paused": paused}
+    return [StuckLine(*row) for row in statements.fetch("select_stuck_lines", params, using)]
