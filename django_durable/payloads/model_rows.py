@@ -4,16 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
-from contextvars import ContextVar
-from functools import cache
+from contextvars import Context, ContextVar
+from functools import cache, partial
 from typing import Any
 
 from django.core.exceptions import ValidationError
-from django.db import DEFAULT_DB_ALIAS, ProgrammingError, models, router
+from django.db import DEFAULT_DB_ALIAS, ProgrammingError, connections, models, router
 from django.db.models.base import ModelState
 
 from django_durable.exceptions import PayloadUnreadable, ReferenceLost
 from django_durable.payloads.model_labels import get_model
+
+READS = 100  # how often the routers are asked for a database to read from, since they may choose at random
+NOT_A_REPLICA = (
+    "this {label} is from the database {using!r}, but your routers would save it to {primary!r}, where its "
+    "key may belong to another row. If {using!r} is a replica, give it 'TEST': {{'MIRROR': {primary!r}}} in "
+    "DATABASES. Otherwise, have db_for_write() return hints['instance']._state.db, or pass the primary key."
+)
 
 is_in_run: ContextVar[bool] = ContextVar("durable_references_in_run", default=False)
 
@@ -45,7 +52,20 @@ def list_key_owners(model: type[models.Model]) -> list[type[models.Model]]:
 
 
 def find_primary(model: type[models.Model], using: str | None, row: Any = None) -> str:
-    """Return the database alias that takes writes for a row read from `using`, which may be a replica."""
+    """Return the database that holds a row read from `using`. That is `using`, unless it is a replica."""
+    primary = _route_write(model, using, row)
+    return primary if using in (None, primary) or _is_replica(model, using, primary, row) else using
+
+
+def require_primary(model: type[models.Model], using: str | None, row: Any = None) -> str:
+    """Like `find_primary()`, but raise ValueError if the routers would save the row to another database."""
+    primary = _route_write(model, using, row)
+    if using not in (None, primary) and not _is_replica(model, using, primary, row):
+        raise ValueError(NOT_A_REPLICA.format(label=model._meta.label, using=using, primary=primary))
+    return primary
+
+
+def _route_write(model: type[models.Model], using: str | None, row: Any) -> str:
     model = model._meta.concrete_model or model
     if using is not None and not issubclass(type(row), models.Model):
         row = _UnloadedRow(model, using, row)
@@ -55,6 +75,17 @@ def find_primary(model: type[models.Model], using: str | None, row: Any = None) 
             if hasattr(each, "db_for_write") and (alias := each.db_for_write(model, **hints)):
                 return str(alias)
     return using or DEFAULT_DB_ALIAS
+
+
+def _is_replica(model: type[models.Model], using: str, primary: str, row: Any) -> bool:
+    """Return whether the project declares `using` a mirror of `primary`, or reads its rows from there."""
+    if connections.settings.get(using, {}).get("TEST", {}).get("MIRROR") == primary:
+        return True
+    route = partial(router.db_for_read, model, instance=_UnloadedRow(model, primary, row))
+    outside_run = Context()  # A router may keep jobs on the primary.
+    with suppress(ReferenceLost):
+        return any(using in (route(), outside_run.run(route)) for _ in range(READS))
+    return False
 
 
 def build_state(using: str) -> ModelState:
@@ -85,12 +116,9 @@ class _UnloadedRow:
 
 
 def fetch_rows(model: type[models.Model], keys: Sequence[Any], using: str) -> list[models.Model | None]:
-    """Return a new instance for each primary key, or None if there is no such row.
-
-    The rows come from the database that takes their writes, even if `using` is a replica.
-    """
+    """Return a new instance for each primary key, or None if there is no such row."""
     label = model._meta.label
-    rows = model._base_manager.using(find_primary(model, using))
+    rows = model._base_manager.using(using)
     try:
         rows = rows.filter(pk=keys[0]) if len(keys) == 1 else rows.filter(pk__in=keys)
     except (TypeError, ValueError, ValidationError):
@@ -110,9 +138,18 @@ def fetch_rows(model: type[models.Model], keys: Sequence[Any], using: str) -> li
     return [unused.pop(key, None) or (rows.get(pk=key) if key in found else None) for key in keys]
 
 
+def fetch_stored(model: type[models.Model], keys: Sequence[Any], using: str) -> list[models.Model | None]:
+    """Like `fetch_rows()` for stored instances, which come from the primary even if `using` is a replica."""
+    try:
+        primary = require_primary(model, using)
+    except ValueError as error:
+        raise PayloadUnreadable(str(error)) from None
+    return fetch_rows(model, keys, primary)
+
+
 def fetch_row(label: str, key: Any, using: str) -> models.Model:
     model = get_model(label, using)
-    [row] = fetch_rows(model, [key], using)
+    [row] = fetch_stored(model, [key], using)
     if row is None:
         missing = model.DoesNotExist(f"{label} matching query does not exist.")  # type: ignore[attr-defined]
         raise ReferenceLost(label, key) from missing

@@ -26,12 +26,12 @@ from django.utils.duration import duration_microseconds
 from django.utils.timezone import get_default_timezone, is_aware, make_aware
 
 from django_durable.core.validators import invalid
-from django_durable.exceptions import ReferenceLost, UnknownModel
+from django_durable.exceptions import InvalidOption, ReferenceLost, UnknownModel
 from django_durable.payloads.classes import iter_subclasses
 from django_durable.payloads.lazy_instances import get_unfetched
 from django_durable.payloads.model_labels import find_model, list_labels
 from django_durable.payloads.model_references import get_stored
-from django_durable.payloads.model_rows import find_primary, list_key_owners
+from django_durable.payloads.model_rows import find_primary, list_key_owners, require_primary
 
 KEY = re.compile(r"([\w@ /-]*/)?(?P<label>\w+\.\w+):(?P<pk>[^\0\ud800-\udfff]*)")
 EXPECTED = 'a saved model instance or a key such as "shop.order:7", or a list of them'
@@ -55,14 +55,18 @@ class RowKey(str):
     __slots__ = ()
 
 
-def build_row_keys(rows: Any, name: str = "about") -> tuple[RowKey, ...]:
-    """Return keys such as "shop.order:7" for one or more instances or key strings, or raise InvalidOption."""
+def build_row_keys(rows: Any, name: str = "about", *, is_strict: bool = True) -> tuple[RowKey, ...]:
+    """Return keys such as "shop.order:7" for one or more instances or key strings, or raise InvalidOption.
+
+    If `is_strict`, an instance is refused unless it is from the database that takes its writes, or a replica.
+    """
     if rows is None:
         return ()
     is_one = (
         get_unfetched(rows) is not None or isinstance(rows, str | Model) or not isinstance(rows, Iterable)
     )
-    return tuple(dict.fromkeys(key for row in ([rows] if is_one else rows) for key in _build_keys(row, name)))
+    keys = (key for row in ([rows] if is_one else rows) for key in _build_keys(row, name, is_strict))
+    return tuple(dict.fromkeys(keys))
 
 
 def build_key(model: type[Model], pk: Any, using: str) -> RowKey:
@@ -148,7 +152,7 @@ def _build_prefix(model: type[Model], using: str) -> str:
     return f"{database}{_get_tenant(model, using)}{model._meta.label_lower}:"
 
 
-def _build_keys(row: Any, name: str) -> list[RowKey]:
+def _build_keys(row: Any, name: str, is_strict: bool) -> list[RowKey]:
     """Return the keys, such as "shop.order:7", that identify a row, or raise InvalidOption."""
     if type(row) is RowKey:
         return [row]
@@ -159,7 +163,11 @@ def _build_keys(row: Any, name: str) -> list[RowKey]:
         prefix = _build_prefix(model, using := find_primary(model, using, row))
     elif isinstance(row, Model):
         model, pk = row._meta.model, row.pk
-        prefix = _build_prefix(model, using := find_primary(model, row._state.db, row))
+        try:
+            using = (require_primary if is_strict else find_primary)(model, row._state.db, row)
+        except ValueError as error:
+            raise InvalidOption(f"{name}: {error}") from None
+        prefix = _build_prefix(model, using)
     elif isinstance(row, str) and (parsed := parse_row_key(row)):
         model, pk = parsed
         prefix = _build_prefix(model, using := find_primary(model, None))

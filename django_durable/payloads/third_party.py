@@ -96,6 +96,17 @@ def _read_response(parts: tuple[Any, ...]) -> HTTPError:
     return error
 
 
+def _write_headers(headers: Any) -> list[tuple[bytes, str]]:
+    """Store aiohttp's headers, which the repr() of its errors needs. They are masked as those of httpx."""
+    return [(name.encode(errors="replace"), value) for name, value in headers.items()]
+
+
+def _read_headers(pairs: list[tuple[bytes, str]]) -> Any:
+    module = import_module("multidict")
+    named = [(check_type(bytes, name).decode(), value) for name, value in check_type(list, pairs)]
+    return module.CIMultiDictProxy(module.CIMultiDict(named))
+
+
 def _make_botocore_classes() -> None:
     """Make every botocore client create its exception classes, which it does on first access."""
     kind = import_module("botocore.client").BaseClient
@@ -114,4 +125,5 @@ register_exception(
 )
 register_exception("jsonschema._types:TypeChecker", _write_type_checker, _read_type_checker)
 register_exception("lxml.etree:_ListErrorLog", _write_log, _read_log)
+register_exception("multidict._multidict:CIMultiDictProxy", _write_headers, _read_headers)
 register_exception(HTTPError, _write_response, _read_response)

@@ -133,7 +133,8 @@ class RunsToErase:
             owners: set[str] = set()
             self._owners[key] = owners  # Store it first, because foreign keys may form a cycle.
             if (row := find_row(key)) is not None:
-                owners.update(*map(self._find_owners, build_row_keys(_iter_required_rows(row))))
+                keys = build_row_keys(_iter_required_rows(row), is_strict=False)
+                owners.update(*map(self._find_owners, keys))
         return self._owners[key]
 
     def _collect_dependents(self) -> set[str]:

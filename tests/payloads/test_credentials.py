@@ -109,12 +109,66 @@ def test_a_key_from_the_settings_is_masked_wherever_it_occurs(settings, place):
         ("API_KEYS", f"other,{KEY}"),
         ("ANYMAIL", {"MAILGUN_API_KEY": KEY}),
         ("WAREHOUSES", [{"OPTIONS": {"passwd": KEY}}]),
+        ("OPENAI_KEY", KEY),
+        ("STRIPE_KEY_LIVE", KEY),
+        ("TOKENS", {"warehouse": {"eu": KEY}}),
+        ("SHOP_API_URL", f"https://shop.example/?token={KEY}"),
+        ("WAREHOUSE", f"host=db.example password={KEY} user=shop"),
+        ("WAREHOUSE", f"Driver={{SQL Server}};Pwd={{{KEY}}};Uid=shop"),
         ("SHARDS", {"default": {"LOCATION": [f"redis://shop:{quote(KEY, safe='')}@127.0.0.1/0"]}}),
     ],
 )
 def test_credentials_are_found_in_each_kind_of_setting(settings, name, value):
     setattr(settings, name, value)
     assert str(store(RuntimeError(f"refused {KEY}"))) == f"refused {MASK}"
+
+
+@pytest.mark.parametrize(
+    ("name", "url"),
+    [
+        ("SLACK_WEBHOOK_URL", "https://hooks.example/services/T01/B02/dummy4Zq81LmT0pXw73Rk"),
+        ("SENTRY_DSN", "https://dummy4Zq81LmT0pXw73Rk@errors.example/7"),
+    ],
+)
+def test_the_key_in_a_url_from_the_environment_is_masked_even_without_its_host(monkeypatch, name, url):
+    monkeypatch.setenv(name, url)
+    for error in (RuntimeError(url), RuntimeError(f"no response for {url.partition('.example')[2]}")):
+        assert not is_stored(error, "dummy4Zq81LmT0pXw73Rk")
+
+
+@pytest.mark.parametrize(
+    ("dsn", "password"),
+    [
+        ("postgresql://shop:{}@db.example:5432/shop", "marzipan"),
+        ("postgresql://shop:{}@db.example/shop", "marzi/p@n#1"),
+        ("redis://:{}@db.example/0", "marzipan"),
+        ("postgresql://db.example/shop?password={}&sslmode=require", "marzipan"),
+        ("jdbc:mysql://db.example/shop?password={}", "marzipan"),
+        ("host=db.example password={} dbname=shop", "marzi&p;an"),
+        ("password = {} host = db.example", r"'marzi \' pan'"),
+        ("Server=db.example;Uid=shop;Pwd={};", "marzi pan"),
+        ("DSN=shop;PWD={}", "{marzi;}}pan}"),
+        ("Data Source=db.example; Password={}; User ID=shop", '"marzi;pan"'),
+    ],
+)
+def test_the_password_of_any_connection_string_is_masked(dsn, password):
+    given = dsn.format(password)
+    assert str(store(OSError(f"{given} is down"))) == f"{dsn.format(MASK)} is down"
+    assert store(as_attribute([given])).details == [dsn.format(f"{MASK}~masked~")]
+    assert "marzi" not in encode_error(StepRetriesExhausted("load", [OSError(given, {"dsn": given})]))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "http://shop.example:8000/users/ann@example.org",
+        "https://shop.example/?to=ann:sales@example.org",
+        "password=None is not allowed",
+        "connect(host=host, password=password)",
+    ],
+)
+def test_a_text_that_only_resembles_a_connection_string_is_left(text):
+    assert str(store(ValueError(text))) == text
 
 
 def test_a_variable_that_is_set_after_the_first_error_is_masked(monkeypatch):
@@ -163,8 +217,15 @@ def test_even_a_weak_password_of_a_refused_connection_is_masked():
         ("BROKER_PASSWORD", "inventory_service"),
         ("EXPIRED_TOKEN", "AUTH_TOKEN_EXPIRED"),
         ("INVALID_PASSWORD", "Use 12 characters or more."),
-        ("TENANT_KEY", KEY),
-        ("SHOP_API_URL", f"https://shop.example/?token={KEY}"),
+        ("TENANT", KEY),
+        ("CACHE_KEY", "shop:orders:v2-latest"),
+        ("EXPORT_KEY", "exports/2030/report.csv"),
+        ("OPENAI_API_VERSION", "2024-08-01-preview"),
+        ("OPENAI_API_MODEL", "gpt-4o-mini-2024-07-18"),
+        ("SHOP_API_URL", "https://a1b2c3d4e5.example/v2/orders?format=json"),
+        ("STRIPE_WEBHOOK_URL", "https://shop.example/webhooks/stripe-v2/"),
+        ("HASHER_OF_PASSWORDS", "django.contrib.auth.hashers.PBKDF2PasswordHasher"),
+        ("KEY_FILE", "/run/secrets/a1b2c3d4e5f6.pem"),
     ],
 )
 def test_ordinary_text_and_other_settings_are_left(settings, name, value):
@@ -180,7 +241,7 @@ def test_a_credential_that_is_by_itself_an_argument_is_left(settings, error):
 
 def test_a_value_of_another_type_stays_readable(settings):
     settings.SERVICE_API_KEY = key = "7d9f2c1e-4b6a-4f0e-9a3d-5c8b1e2f7a6d"
-    assert store(as_attribute(Account([UUID(key), key]))).details == Account([UUID(key), MASK])
+    assert store(as_attribute(Account([UUID(key), key]))).details == Account([UUID(key), f"{MASK}~masked~"])
 
 
 @pytest.mark.django_db

@@ -116,7 +116,7 @@ def test_a_stored_error_omits_the_credentials_of_a_client_object_attached_to_it(
 def test_a_stored_error_masks_the_value_of_an_authorization_header(pair):
     error = ValueError("refused")
     error.headers = [pair(["Authorization", "Bearer hunter2"]), pair(["Accept", "*/*"])]
-    assert recorded(error).headers == [pair(["Authorization", "********"]), pair(["Accept", "*/*"])]
+    assert recorded(error).headers == [pair(["Authorization", "********~masked~"]), pair(["Accept", "*/*"])]
 
 
 def test_a_stored_error_keeps_the_validation_messages_of_a_password_field():

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from urllib.error import HTTPError
+from urllib.parse import parse_qs
 
 import httpx2
 import pytest
@@ -13,7 +14,7 @@ from django_durable.payloads.serializer import decode_error, encode_error
 from django_durable.testing import advance
 
 URL = "https://shop.example/"
-MASK = "********"
+MASK = "********~masked~"
 TOKEN = "dummy4Zq81LmT0pXw73Rk"
 
 
@@ -48,12 +49,16 @@ def test_the_keys_of_ordinary_data_are_not_taken_for_headers():
 
 @with_each_library
 @pytest.mark.parametrize("kind", ["data", "json"])
-def test_a_body_is_not_stored_and_reading_it_raises_an_error(fail, kind):
+def test_a_body_is_not_stored_and_using_it_raises_an_error(fail, kind):
     error = fail(**{kind: {"pin": "hunter2"}})
     stored = store(error).request
     assert "hunter2" not in f"{vars(stored)}{encode_error(error)}"
-    with pytest.raises((AttributeError, httpx2.RequestNotRead)):
-        getattr(stored, "body" if fail is fail_in_requests else "content")
+    body = stored.body if fail is fail_in_requests else stored.content
+    for use in (len, list, bytes, parse_qs, lambda body: "pin" in body, lambda body: body.decode()):
+        with pytest.raises((AttributeError, TypeError), match="it is a request's body"):
+            use(body)
+    assert (repr(stored), str(store(error))) == (repr(error.request), str(error))
+    assert "not stored" in f"{body}"
 
 
 def test_a_request_without_a_body_still_has_none():
@@ -70,10 +75,22 @@ def test_a_query_string_is_masked_by_the_form_of_its_values(fail):
     assert str(stored.request.url if fail else stored.url) == url.replace(TOKEN, MASK)
 
 
+def test_an_error_of_aiohttp_keeps_its_headers_and_can_be_printed():
+    aiohttp, multidict, yarl = map(pytest.importorskip, ["aiohttp", "multidict", "yarl"])
+    headers = multidict.CIMultiDictProxy(multidict.CIMultiDict({"X-Functions-Key": "k", "Retry-After": "7"}))
+    request = aiohttp.RequestInfo(yarl.URL(f"{URL}?k={TOKEN}"), "GET", headers)
+    stored = store(aiohttp.ClientResponseError(request, (), status=402, headers=headers))
+    assert (stored.headers["retry-after"], stored.request_info.headers["X-Functions-Key"]) == ("7", MASK)
+    assert f"k={MASK}" in repr(stored)
+
+
 def test_a_link_that_an_error_has_as_its_own_attribute_stays():
     error = fail_in_requests(link := f"{URL}?cursor={TOKEN}")
     error.next_page = link
     assert store(error).next_page == link
+
+
+seen = []
 
 
 @step
@@ -86,12 +103,11 @@ def read_request():
     try:
         log_in()
     except requests.ConnectionError as error:
-        first = step(name="echo")(lambda url: url)(error.request.url)
+        seen.append(error.request.url)
         sleep(3600)
-        return [first, error.request.url]
 
 
 def test_a_workflow_sees_the_same_masked_request_before_and_after_a_replay(db):
-    run = read_request.enqueue()
+    read_request.enqueue()
     advance(4000)
-    assert run.result() == [f"{URL}?k={MASK}"] * 2
+    assert seen == [f"{URL}?k={MASK}"] * 2

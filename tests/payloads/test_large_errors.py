@@ -79,7 +79,7 @@ def test_a_list_that_does_not_fit_is_left_out_and_leaves_room_for_the_rest():
 
 def test_an_argument_that_does_not_fit_cannot_be_mistaken_for_a_list():
     error = store(ValueError([str(number) * TEXT for number in range(5)], 7))
-    with pytest.raises(TypeError, match="TooLargeToStore"):
+    with pytest.raises(TypeError, match="is too large"):
         list(error.args[0])
     assert (error.args[1], "args[0] (list)" in error.__notes__[0]) == (7, True)
 
@@ -93,7 +93,7 @@ def test_a_text_is_stored_whole_or_cannot_be_used(character):
         whole, left_out, first, second = error.details
         assert whole == character * TEXT
         assert first is second
-        with pytest.raises(TypeError, match="TooLargeToStore"):
+        with pytest.raises(TypeError, match="is too large"):
             len(left_out)
         assert "part of details" in error.__notes__[0]
 

@@ -346,7 +346,7 @@ def test_an_oversized_exception_attribute_is_reported_even_if_a_small_one_follow
 
 def test_credentials_in_a_list_of_headers_are_not_stored():
     back = again(ValueError([("Authorization", "Bearer 1"), ("Accept", "*/*"), ("bad token", "}")]))
-    assert back.args[0] == [("Authorization", "********"), ("Accept", "*/*"), ("bad token", "}")]
+    assert back.args[0] == [("Authorization", "********~masked~"), ("Accept", "*/*"), ("bad token", "}")]
 
 
 def test_an_oversized_exception_attribute_is_named_in_a_note_on_the_restored_error():

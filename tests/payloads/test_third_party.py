@@ -125,7 +125,7 @@ def test_a_urllib_http_error_is_restored_with_its_body_and_with_cookies_masked()
     first = again(HTTPError("http://shop.example", 503, "busy", headers, BytesIO(b"later")))
     back = again(first)
     assert (type(back), back.code, back.reason, back.url) == (HTTPError, 503, "busy", "http://shop.example")
-    assert (back.headers["retry-after"], back.headers["Set-Cookie"]) == ("5", "********")
+    assert (back.headers["retry-after"], back.headers["Set-Cookie"]) == ("5", "********~masked~")
     assert (first.read(), back.read()) == (b"later", b"later")
 
 

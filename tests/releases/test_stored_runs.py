@@ -856,9 +856,9 @@ def test_a_stored_error_keeps_its_masked_request(effects, execute):
         with pytest.raises(requests.ConnectionError, match="refused") as raised:
             retrieve(id).result(timeout=0)
         request = raised.value.request
-        assert (request.url, request.headers["Partner-Key"]) == (stored_errors.URL, "********")
+        assert (request.url, request.headers["Partner-Key"]) == (stored_errors.URL, "********~masked~")
         if id == "masked error":  # The other error has been stored again, and now without its body.
-            assert request.body == "user=ann&password=********"
+            assert request.body == "user=ann&password=********~masked~"
     assert effects == []
 
 

@@ -441,6 +441,9 @@ def test_rows_with_equal_pks_in_two_databases_share_runs_only_if_one_database_is
     fulfil, order, settings
 ):
     class Router:
+        def db_for_read(self, model, **hints):
+            return "other" if model is Order else None
+
         def db_for_write(self, model, **hints):
             return "default"
 
@@ -465,6 +468,9 @@ def test_deleting_a_row_does_not_cancel_the_runs_of_a_row_with_the_same_pk_in_an
     class Router:
         def db_for_write(self, model, instance=None, **hints):
             return route(instance)
+
+        def db_for_read(self, model, instance=None, **hints):
+            return "eu_replica" if instance is not None and instance._state.db == "eu" else None
 
     settings.DATABASE_ROUTERS = [Router()]
     twin = Order(pk=order.pk)

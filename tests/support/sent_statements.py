@@ -26,6 +26,7 @@ def texts(captured: Iterable[dict[str, Any]]) -> list[str]:
 SETTINGS = (
     "begin",
     "set_read_committed",
+    "set_repeatable_read",
     "set_plans_and_timeouts",
     "set_plans_without_sorts",
     "set_plans_as_before",

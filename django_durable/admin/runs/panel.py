@@ -36,7 +36,7 @@ class RunsPanel:
     ) -> HttpResponse:
         response: Any = super().render_change_form(request, context, *args, **kwargs)  # type: ignore[misc]
         if context.get("original") is not None and _may_view_runs(self.admin_site, request):
-            keys = build_row_keys(context["original"])
+            keys = build_row_keys(context["original"], is_strict=False)
             response.context_data |= {
                 "durable_form_template": response.resolve_template(response.template_name).template,
                 "durable_panels": [
@@ -99,7 +99,7 @@ def link_to_row(site: AdminSite, request: HttpRequest, key: str) -> str:
     # Another tenant or database may have a row with the same primary key.
     if (
         row is None
-        or key not in expand_row_keys(build_row_keys(row))
+        or key not in expand_row_keys(build_row_keys(row, is_strict=False))
         or not model_admin.has_view_or_change_permission(request, row)
     ):
         return key

@@ -10,7 +10,7 @@ from weakref import WeakValueDictionary
 from django_durable.database import tenants
 from django_durable.exceptions import PayloadUnreadable, ReferenceLost
 from django_durable.payloads.lazy_instances import Reference, get_loaded
-from django_durable.payloads.model_rows import fetch_rows
+from django_durable.payloads.model_rows import fetch_stored
 
 
 class RowLoader:
@@ -54,7 +54,7 @@ def load_rows(references: Iterable[Reference]) -> list[Reference]:
     missing = []
     for (_, using), group in groups.items():
         with suppress(PayloadUnreadable):  # The code may yet activate their tenant, or not use them.
-            rows = fetch_rows(group[0]._model, [each._reference[1] for each in group], using)
+            rows = fetch_stored(group[0]._model, [each._reference[1] for each in group], using)
             for reference, row in zip(group, rows, strict=True):
                 if row is None:
                     missing.append(reference)

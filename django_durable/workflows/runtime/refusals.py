@@ -15,6 +15,7 @@ from weakref import ref
 from django_durable import compat
 from django_durable.exceptions import (
     AnotherThread,
+    MaskedValue,
     NeedsStep,
     NeedsWorkflow,
     NeverAwaited,
@@ -22,6 +23,7 @@ from django_durable.exceptions import (
     RuleViolation,
 )
 from django_durable.payloads.lazy_instances import owner_here
+from django_durable.payloads.masks import masked_errors
 from django_durable.registry import Call, StepDeclaration, workflows
 from django_durable.workflows.instances.attempt import AttemptInstances
 from django_durable.workflows.runtime.context import (
@@ -36,6 +38,7 @@ from django_durable.workflows.runtime.own_code import is_own_code
 from django_durable.workflows.state.activity import AwaitableCall
 
 C = TypeVar("C", bound=Coroutine[Any, Any, Any])
+T = TypeVar("T")
 
 CALLER_OF_BODIES = "django_durable.workflows.body"
 THREAD_POOLS = ("concurrent.futures", "multiprocessing.pool")
@@ -79,6 +82,17 @@ class DatabaseSeal:
         callers = (f"{compat.get_module_name(each)}:{each.f_code.co_qualname}" for each in frames)
         if not any(caller.startswith(MAY_USE_DATABASE) for caller in callers):
             raise refuse(self._context, NeedsStep(self._context.run.name, action, find_current_line()))
+
+
+def check_unmasked(value: T, call: str = "") -> T:
+    """Return the arguments of a call, or else the run's result, unless an error's mask is among them."""
+    masked = masked_errors.get()
+    if masked and masked.find_in(value) and (context := enclosing_workflow()):
+        use = f"{call} ({find_current_line()})" if call else "its result"
+        # An earlier release may have recorded this call. A step is never replayed.
+        if step_here.get() is not None or not context.numbering.is_behind_history:
+            raise refuse(context, MaskedValue(context.run.name, use))
+    return value
 
 
 def required(call: str) -> WorkflowContext:
