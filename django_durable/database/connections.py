@@ -8,11 +8,41 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from typing import Any
 
+from django.core.exceptions import ImproperlyConfigured, SynchronousOnlyOperation
 from django.db import Error, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from django_durable import compat
 from django_durable.database.losses import forget_losses
+from django_durable.exceptions import DurableError
+
+KNOWN_ERRORS = (Error, DurableError, ImproperlyConfigured, SynchronousOnlyOperation)
+INTERRUPTS = "interrupts_code"  # in the `vars()` of an exception that a signal handler raises
+
+
+@contextmanager
+def connecting(connection: Any) -> Iterator[None]:
+    """Raise the driver's OperationalError if a backend can't connect for its own reason, such as a token.
+
+    That counts as an outage, instead of as an error of the code that needed the connection.
+    """
+    previous = connection.connection
+    try:
+        yield
+    except Exception as error:
+        has_connected = connection.connection is not previous  # So it comes from a signal receiver.
+        if has_connected or connection.vendor != "postgresql" or INTERRUPTS in vars(error):
+            raise
+        if isinstance(error, (*KNOWN_ERRORS, connection.Database.Error)):
+            raise
+        raise connection.Database.OperationalError(f"connection failed: {error!r}") from error
+
+
+def watch_connects(connection: Any) -> None:
+    """Apply `connecting()` whenever this connection object connects, or creates its pool."""
+    for name in ("connect", "get_connection_params"):
+        if name not in vars(connection):
+            setattr(connection, name, connecting(connection)(getattr(connection, name)))
 
 
 def get_driver_connection(using: str) -> Any:
@@ -26,6 +56,7 @@ def get_driver_connection(using: str) -> Any:
 def extra_connection(using: str) -> Iterator[BaseDatabaseWrapper]:
     """Open a connection in addition to this thread's own, for the duration of the block."""
     with closing(compat.create_connection(using)) as connection:
+        watch_connects(connection)
         connection.ensure_connection()
         yield connection
 
@@ -33,16 +64,17 @@ def extra_connection(using: str) -> Iterator[BaseDatabaseWrapper]:
 def try_connecting(using: str, timeout: float | None = None) -> None:
     """Connect and disconnect, bypassing any pool. A failure raises psycopg's error."""
     connection = connections[using]
-    params = compat.get_connection_params(connection)
-    if timeout is not None:
-        params["connect_timeout"] = math.ceil(timeout)
-    # A custom backend or connection class may fetch a token for each connection.
-    pool = compat.get_pool(connection)
-    if pool is not None:
-        raw = pool.connection_class.connect(**params)
-    else:
-        # Bypass the wrapper that `reuse.py` sets on the instance, which waits for a free connection.
-        raw = type(connection).get_new_connection(connection, params)
+    with connecting(connection):
+        params = compat.get_connection_params(connection)
+        if timeout is not None:
+            params["connect_timeout"] = math.ceil(timeout)
+        # A custom backend or connection class may fetch a token for each connection.
+        pool = compat.get_pool(connection)
+        if pool is not None:
+            raw = pool.connection_class.connect(**params)
+        else:
+            # Bypass the wrapper that `reuse.py` sets on the instance, which waits for a free connection.
+            raw = type(connection).get_new_connection(connection, params)
     raw.close()
 
 

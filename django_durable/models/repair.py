@@ -1,7 +1,8 @@
-"""Repairs the sequences and transaction ids of rows that were copied from another server.
+"""Repairs what a copy from another server, a renamed schema or a host's default grants have left wrong.
 
 Logical replication and fixtures don't copy sequences, so new rows could collide with old ones or jump the
 queue. Copied transaction ids may lie in this server's future, so every poll would treat their runs as new.
+select_catalog_repairs.sql explains the rest.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from django.apps import apps
 from django.core.exceptions import ImproperlyConfigured
 from django.db import ProgrammingError, connections, models, router
 
-from django_durable.database import statements
+from django_durable.database import sql, statements
 from django_durable.database.errors import get_sqlstate
 from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.database.retry import transaction
@@ -32,19 +33,24 @@ NOT_PERMITTED = (
     "The sequence {sequence} in database {using!r} is behind its rows, as after a restore, and this role may "
     "not repair it ({error}). Run `manage.py migrate` as the owner of the tables."
 )
+NOT_THE_OWNER = (
+    "Database {using!r} needs a repair that this role may not make: {statement}. Run `manage.py migrate` as "
+    "the owner of the tables."
+)
 
 logger = logging.getLogger("django_durable.maintenance")
 
 
 def repair_database(using: str) -> None:
-    """Fix the sequences and transaction ids that a restore or a copy from another server has left wrong.
+    """Fix the package's grants, functions, sequences and transaction ids, if they are wrong.
 
     This is safe while workers and the application use the database.
 
-    Raise ImproperlyConfigured if a sequence lags and the role may not change it.
+    Raise ImproperlyConfigured if the role may not make a repair.
     """
     if connections[using].vendor != "postgresql":
         return
+    _repair_catalog(using)
     had_foreign_xids = False
     if _has_tables(using):
         had_foreign_xids = _replace_foreign_xids(using)
@@ -79,7 +85,8 @@ def find_lagging_sequences(using: str, most: int | None = None) -> dict[str, int
 
 def _read_highest_numbers(using: str, most: int | None) -> dict[str, int | None]:
     """Map each of the package's sequences to the highest value found in the column that it fills."""
-    primary_keys = {(model._meta.db_table, "id"): model for model in _list_models()}
+    numbered = [model for model in _list_models() if isinstance(model._meta.pk, models.AutoField)]
+    primary_keys = {(model._meta.db_table, "id"): model for model in numbered}
     run_numbers = {}
     if _has_tables(using):
         (row,) = statements.fetch("select_highest_numbers", {"newest": SAMPLE_SIZE, "most": most}, using)
@@ -97,9 +104,23 @@ def _read_highest_numbers(using: str, most: int | None) -> dict[str, int | None]
 
 
 def _list_models() -> list[type[models.Model]]:
-    """Return the models of the package's installed apps whose primary keys come from a sequence."""
-    own = [model for model in apps.get_models() if model.__module__.startswith("django_durable.")]
-    return [model for model in own if isinstance(model._meta.pk, models.AutoField)]
+    """Return the models of the package's installed apps."""
+    return [model for model in apps.get_models() if model.__module__.startswith("django_durable.")]
+
+
+def _repair_catalog(using: str) -> None:
+    """Keep the tables out of Supabase's public API, and let the functions find them."""
+    tables = text_array(model._meta.db_table for model in _list_models())
+    params = {"tables": tables, "functions": text_array(sql.load_functions())}
+    with transaction(using), connections[using].cursor() as cursor:
+        _, repairs = statements.fetch_all([("lock_repairs", {}), ("select_catalog_repairs", params)], using)
+        for statement, is_owner in repairs:
+            if not is_owner:
+                raise ImproperlyConfigured(NOT_THE_OWNER.format(using=using, statement=statement))
+            cursor.execute(statement)
+    for statement, _ in repairs:
+        extra = {"event": "catalog_repaired", "database": using}
+        logger.warning("Repaired database %r: %s", using, statement, extra=extra)
 
 
 def _has_tables(using: str) -> bool:
@@ -125,9 +146,7 @@ def _replace_foreign_xids(using: str) -> bool:
 def _advance(sequence: str, highest: int, using: str) -> None:
     params = {"sequence": sequence, "highest": highest, "headroom": HEADROOM}
     try:
-        _, [(value,)] = statements.fetch_all(
-            [("lock_sequence_repair", {}), ("update_sequence", params)], using
-        )
+        _, [(value,)] = statements.fetch_all([("lock_repairs", {}), ("update_sequence", params)], using)
     except ProgrammingError as error:
         if get_sqlstate(error) != INSUFFICIENT_PRIVILEGE:
             raise

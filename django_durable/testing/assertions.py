@@ -24,13 +24,12 @@ from django_durable.payloads.errors import root_cause
 from django_durable.registry import get_signature, workflows
 from django_durable.runs.reasons.causes import Cause
 from django_durable.runs.reasons.waiting import why_waiting
-from django_durable.testing.clock import freeze, shift
+from django_durable.testing.clock import freeze, refuse_in_production, shift
 from django_durable.testing.draining import CommitCallbacks, Drain
 from django_durable.testing.eager_mode import eager
 from django_durable.testing.faults import CrashPoint, CrashPoints
 from django_durable.workflows.calls.base import find_database
 from django_durable.workflows.runtime.driver import await_from_sync
-from django_durable.workflows.runtime.hooks import is_eager
 
 NOT_STARTED = (Status.DELAYED, Status.ENQUEUED)
 MAX_SHIFTS = 200  # how often assert_survives() skips to the next timer before it gives up
@@ -123,6 +122,7 @@ def assert_survives(start: Callable[[], object], *, check: Callable[..., object]
     for name, function in {"start": start, "check": check}.items():
         if not callable(function):
             raise InvalidOption(f"{name} must be a function, such as a lambda, got {quoted(function)}")
+    refuse_in_production("assert_survives()")
     with eager(False), freeze():
         plain = _run_trial(start, check)
         for point in plain.points:
@@ -177,12 +177,8 @@ def _run_trial(
 
 @contextmanager
 def _rolled_back() -> Iterator[None]:
-    """Roll back the block's changes in all databases when it exits.
-
-    Inside the block, isolated steps run in this process, since another one couldn't see uncommitted rows.
-    """
+    """Roll back the block's changes in all databases when it exits."""
     with ExitStack() as stack:
-        stack.callback(is_eager.reset, is_eager.set(True))
         for alias in connections:
             with suppress(AssertionError):  # Django raises this for databases that the test may not use.
                 stack.enter_context(compat.atomic_as_test_case(alias))

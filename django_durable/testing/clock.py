@@ -8,8 +8,10 @@ from contextlib import contextmanager
 from datetime import timedelta
 
 from django.conf import settings as django_settings
+from django.core.exceptions import ImproperlyConfigured
 from django.test import override_settings
 
+from django_durable import compat
 from django_durable.core.header_keys import SHIFTED_HEADER
 from django_durable.core.record_names import SLEEP, TIMERS
 from django_durable.core.run import Run
@@ -25,6 +27,14 @@ from django_durable.workflows.runtime.driver import call_hooks
 TIMED_RECORDS = [SLEEP, *TIMERS]
 
 
+def refuse_in_production(call: str) -> None:
+    """Raise ImproperlyConfigured unless this is a test, or DEBUG is on."""
+    if not (compat.is_in_test() or django_settings.DEBUG):
+        raise ImproperlyConfigured(
+            f"{call} affects every run in the database, so it works only in a test or with DEBUG = True."
+        )
+
+
 def shift(by: timedelta | float) -> None:
     """Skip ahead in the waits that have already begun, without executing anything.
 
@@ -34,6 +44,8 @@ def shift(by: timedelta | float) -> None:
     `django_durable.now()` moves forward too, in existing runs and in the runs that they start. Workers'
     leases don't expire any sooner, so a claimed run stays claimed.
 
+    Outside a test, this raises ImproperlyConfigured unless `DEBUG` is on.
+
     Example::
 
         run = fulfil.using(delay=60).enqueue(42)
@@ -41,6 +53,7 @@ def shift(by: timedelta | float) -> None:
         drain()
         assert run.status == Status.SUCCEEDED
     """
+    refuse_in_production("shift()")
     length = check_duration("by", by)
     for statement in ("update_run_times", "update_step_times", "update_message_times", "update_start_times"):
         for using in routing.visible():

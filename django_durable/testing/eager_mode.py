@@ -21,7 +21,7 @@ from django_durable.runs.commands import postpone
 from django_durable.runs.stops import MARK
 from django_durable.signals import workflow_enqueued
 from django_durable.testing.draining import Drain, EndlessDrain
-from django_durable.workflows.runtime.hooks import Observer, is_draining, is_eager, observers
+from django_durable.workflows.runtime.hooks import Observer, is_draining, observers
 
 ENQUEUES = {"enqueue()", "enqueue_by_name()", "enqueue_many()", "run_now()", "start()"}
 # These calls can make an existing run ready.
@@ -100,12 +100,8 @@ _eager_calls = EagerCalls()
 
 
 def _execute_ready(value: Any) -> None:
-    token = is_eager.set(True)
-    try:
-        with _as_test_transaction(), EagerDrain() as draining:
-            draining.execute_ready()
-    finally:
-        is_eager.reset(token)
+    with _as_test_transaction(), EagerDrain() as draining:
+        draining.execute_ready()
     for each in value if isinstance(value, list) else [value]:
         if hasattr(each, "refresh"):  # Unlike a handle, the result of a task is a snapshot.
             each.refresh()

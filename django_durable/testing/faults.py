@@ -15,6 +15,7 @@ from django_durable.core.validators import check_integer
 from django_durable.decorators import Step
 from django_durable.exceptions import ContinuedAsNew, InvalidOption, Superseded, UnexpectedStep, UnknownPatch
 from django_durable.exceptions.messages import quoted
+from django_durable.testing.clock import refuse_in_production
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, enclosing_workflow
 from django_durable.workflows.runtime.hooks import Observer, observers
 
@@ -52,6 +53,7 @@ def fail_step(step: Any, error: Error, *, times: int = 1) -> Iterator[Hits]:
         with fail_step(charge, ConnectionError("The provider is down.")):
             drain()
     """
+    refuse_in_production("fail_step()")
     with _inject_fault(_get_name(step), "before", times, lambda: error) as hits:
         yield hits
 
@@ -73,6 +75,7 @@ def crash_at(step: Any, *, when: Literal["before", "after"] = "before", times: i
     """
     if when not in MOMENTS:
         raise InvalidOption(f"when must be 'before' or 'after', got {quoted(when)}")
+    refuse_in_production("crash_at()")
     with _inject_fault(_get_name(step), when, times, _build_crash) as hits:
         yield hits
 

@@ -14,6 +14,7 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 
+from django_durable.database.connections import watch_connects
 from django_durable.database.reuse import close_all
 from django_durable.worker.options import parse_keywords
 from django_durable.worker.signals import StopRequests
@@ -66,6 +67,7 @@ class BackgroundWorker:
         create_worker = partial(Worker, replace(self.options, max_memory=None), self._requests)
 
         def work(worker: Worker) -> None:
+            watch_connects(connections[self.options.using])
             try:
                 wait_until_prepared(self.options.using, worker.requests)
                 close_all()

@@ -17,14 +17,14 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
 from uuid import UUID
 
-from django.db import transaction
+from django.db import connections, transaction
 
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.conf import settings
 from django_durable.core.options import Options
 from django_durable.core.run import Deferred, Run
 from django_durable.database import routing
-from django_durable.database.connections import close_connection
+from django_durable.database.connections import close_connection, watch_connects
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import InsideWorkflow, InvalidOption
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
@@ -152,6 +152,7 @@ class LocalExecutor(Service):
         self._reread_at = time.monotonic() + REREAD_INTERVAL
 
     def _run(self, workflow_id: str) -> None:
+        watch_connects(connections[self.using])
         try:
             with self._lease(workflow_id) as executor:
                 for run in retry_on_outage(lambda: _claim(workflow_id, executor, self.using), self.using):

@@ -155,7 +155,7 @@ def test_absolute_and_relative_times_are_parsed_and_ages_are_formatted(settings)
     assert parse_instant("today") == parse_instant("00:00") == midnight
     assert parse_instant("yesterday 2:00") == midnight - timedelta(hours=22)
     assert timezone.now() - timedelta(days=1) < parse_instant("23:59") <= timezone.now()
-    for text, hours in {"2 hours ago": 2, "1w": 168, "3600": 1}.items():
+    for text, hours in {"2 hours ago": 2, "1w": 168, "3600s": 1}.items():
         assert abs(timezone.now() - parse_instant(text) - timedelta(hours=hours)) < timedelta(minutes=1)
     lengths = (0, 59, 60, 3 * 3600 + 1, 50 * 3600)
     assert [format_age(timedelta(seconds=each)) for each in lengths] == ["0 s", "59 s", "1 min", "3 h", "2 d"]
@@ -286,13 +286,28 @@ def test_a_destructive_command_asks_for_confirmation_only_at_a_terminal(
     assert model.objects.exists() != deletes
 
 
-def test_durable_prune_rejects_an_ambiguous_age_and_requires_a_unit_at_a_terminal(shell):
+def test_durable_prune_rejects_an_ambiguous_age(shell):
     altered(run_in(), completed_at=timezone.now() - timedelta(hours=1))
-    assert "needs a unit" in shell("durable_prune --older-than 30", "y\n")
     assert "ambiguous" in shell("durable_prune --older-than 1M", None)
     assert WorkflowStatus.objects.exists()
-    assert "means seconds" in shell("durable_prune --older-than 30", None)
-    assert not WorkflowStatus.objects.exists()
+
+
+@pytest.mark.parametrize("number", ["3", "0.5", " 30 "])
+@pytest.mark.parametrize(
+    "line",
+    ["durable_prune --older-than", "durable_runs delete --until", "durable_runs delete --finished-until"],
+)
+def test_a_command_that_deletes_rejects_an_age_without_a_unit(db, line, number):
+    hour_ago = timezone.now() - timedelta(hours=1)
+    altered(run_in(), created_at=hour_ago, completed_at=hour_ago)
+    with pytest.raises(CommandError, match="needs a unit"):
+        command(*line.split(), number)
+    assert WorkflowStatus.objects.exists()
+
+
+def test_durable_prune_rejects_a_number_from_call_command(db):
+    with pytest.raises(CommandError, match="needs a unit"):
+        call_command("durable_prune", older_than=3)
 
 
 @pytest.mark.parametrize(

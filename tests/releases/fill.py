@@ -599,6 +599,7 @@ def main(argument: str) -> None:
         with override_settings(TASKS=TASKS, DURABLE={"QUEUES": queues}):
             call_command("run_queues", "--no-scheduler", "-v0")
         return
+    override_settings(DEBUG=True).enable()  # for the helpers of `django_durable.testing`
     call_command("migrate", verbosity=0)
     from tests.releases.stored_features import DURABLE
     from tests.releases.stored_schedules import TASKS

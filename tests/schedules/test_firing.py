@@ -262,7 +262,8 @@ def test_a_scheduled_run_is_delayed_by_at_most_its_jitter(report):
 
 
 def test_a_deduplication_id_keeps_runs_of_a_slow_schedule_from_piling_up(report):
-    schedules.set("nightly", report.using(deduplication_id="nightly"), cron=HOURLY, catch_up="all")
+    schedules.set("nightly", report.using(deduplication_id="nightly"), cron=HOURLY)
+    schedules.run_now("nightly")
     due_since("nightly", ago(hours=3))
     Scheduler("default").run_once()
     assert len(ids()) == 1

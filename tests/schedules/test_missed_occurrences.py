@@ -112,14 +112,16 @@ def test_renaming_a_paused_schedule_keeps_it_paused_and_does_not_pause_other_sch
     assert paused() == {"old": True, "new": True, "other": False}
 
 
-@pytest.mark.parametrize("option", [{"deduplication_id": "report"}, {"expires_in": 60}])
-def test_a_backfill_runs_every_occurrence(report, option):
+@pytest.mark.parametrize(
+    ("option", "status"), [({"deduplication_id": "report"}, "SUCCESS"), ({"expires_in": 60}, "CANCELLED")]
+)
+def test_a_backfill_gives_every_occurrence_a_run_with_the_options_of_the_schedule(report, option, status):
     schedules.set("daily", report.using(**option), every=DAY)
     end = datetime.now(UTC)
     assert [schedules.backfill("daily", end - 7 * DAY, end) for _ in range(2)] == [7, 0]
     shift(3600)
     drain()
-    assert len(control.list_workflows(schedule="daily", status="SUCCESS")) == 7
+    assert len(control.list_workflows(schedule="daily", status=status)) == 7
 
 
 def test_the_expiry_of_a_scheduled_run_starts_after_its_jitter(report):
@@ -144,19 +146,26 @@ def today():
     return datetime.now(UTC).replace(hour=0, minute=0, second=0, microsecond=0)
 
 
+def block_schedule(report):
+    """Create a daily schedule whose run of the day before yesterday is unfinished."""
+    schedules.set("daily", report.using(deduplication_id="report"), every=DAY)
+    schedules.backfill("daily", today() - 2 * DAY, today() - DAY)
+    Schedule.objects.update(starts_after=today() - 3 * DAY, last_fired_at=today() - 2 * DAY)
+
+
 def test_deduplicated_occurrences_are_logged_and_are_not_the_last_run(report, caplog):
-    schedules.set("daily", report.using(deduplication_id="report"), every=DAY, catch_up="all")
-    assert fire_after(3 * DAY) == 1
+    block_schedule(report)
+    fire_again()
     fire_again()
     row = Schedule.objects.get()
     assert (row.last_fired_at, row.skipped_since) == (today() - 2 * DAY, today() - DAY)
-    assert row.next_at == today() + DAY
-    assert ["'daily'" in line and "deduplication" in line for line in list_skips(caplog)] == [True, True]
+    assert (row.next_at, WorkflowStatus.objects.count()) == (today() + DAY, 1)
+    assert sum("'daily'" in line and "deduplication" in line for line in list_skips(caplog)) == 2
 
 
 def test_a_schedule_stops_skipping_when_the_blocking_run_has_ended(report):
-    schedules.set("daily", report.using(deduplication_id="report"), every=DAY, catch_up="all")
-    fire_after(2 * DAY)
+    block_schedule(report)
+    fire_again()
     drain()
     fire_again()
     row = Schedule.objects.get()

@@ -1,4 +1,4 @@
-"""An isolated step, and checks of whether a process has ended."""
+"""An isolated step, a worker for it, and checks of whether a process has ended."""
 
 from __future__ import annotations
 
@@ -6,10 +6,16 @@ import os
 from datetime import date
 
 import psutil
+from django.core.management import call_command
 
 from django_durable import (
     step,
 )
+
+
+def burst():
+    """Execute the ready runs in a worker, which gives isolated code its process."""
+    call_command("run_queues", "--burst", "--no-scheduler", "--slots=2", verbosity=0)
 
 
 def is_gone(pid):

@@ -103,6 +103,14 @@ def test_drain_runs_an_isolated_task_in_the_transaction_of_the_test(jobs):
 
 
 @pytest.mark.django_db(transaction=True)
+def test_drain_runs_an_isolated_task_in_process_even_if_the_test_commits(jobs):
+    result = jobs.describe.enqueue()
+    drain()
+    result.refresh()
+    assert (result.return_value[0], jobs.calls) == (os.getpid(), ["describe"])
+
+
+@pytest.mark.django_db(transaction=True)
 def test_drain_runs_tasks_in_process_even_if_isolation_is_the_project_default(jobs, configure):
     configure(isolated=True)
     result = jobs.get_pid.enqueue()

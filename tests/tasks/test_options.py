@@ -13,7 +13,6 @@ import pytest
 from django_durable import sleep, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
-from django_durable.tasks import DurableBackend
 from django_durable.testing import drain, shift
 
 contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
@@ -221,21 +220,6 @@ def test_celery_style_calls_raise_errors_with_a_hint(jobs):
         jobs.add.delay(1)
     with pytest.raises(TypeError, match="did you mean 'expires_in'"):
         jobs.add.using(expires=60)
-
-
-class TenantBackend(DurableBackend):
-    def enqueue(self, task, args, kwargs):
-        return super().enqueue(task, args, {**kwargs, "tenant": "acme"})
-
-
-class StrictBackend(DurableBackend):
-    def validate_task(self, task):
-        super().validate_task(task)
-
-
-@pytest.mark.parametrize(("backend", "warnings"), [(TenantBackend, ["durable.W020"]), (StrictBackend, [])])
-def test_the_system_check_warns_that_some_calls_skip_an_overridden_enqueue(backend, warnings):
-    assert [problem.id for problem in backend("default", {}).check()] == warnings
 
 
 def test_a_task_that_is_declared_with_an_id_is_refused(jobs, monkeypatch):

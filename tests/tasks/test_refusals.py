@@ -13,7 +13,8 @@ from django.core.management import call_command
 from django_durable import Status, control, gather, retrieve, step, workflow
 from django_durable.exceptions import NeedsWorkflow
 from django_durable.models import Message, WorkflowStatus
-from django_durable.testing import advance, drain, eager
+from django_durable.testing import advance, drain, eager, shift
+from tests.support.child_processes import burst
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
@@ -86,7 +87,9 @@ def test_a_refused_task_whose_parent_has_undos_is_held_until_it_is_started(refus
 @pytest.mark.slow
 def test_the_retry_of_an_isolated_task_repeats_no_workflow_or_message(refused):
     run = retrieve(refused.fan_out.using(isolated=True).enqueue().id)
-    advance(60)
+    burst()
+    shift(60)
+    burst()
     assert (run.status, run.record.attempt) == (Status.SUCCEEDED, 1)
     assert (WorkflowStatus.objects.filter(parent_id=run.id).count(), Message.objects.count()) == (1, 1)
 

@@ -31,6 +31,7 @@ def bill():
 TESTS = """
 from unittest import mock
 
+from django.core import mail
 from django.core.management import call_command
 from django.test import LiveServerTestCase, TestCase, TransactionTestCase
 
@@ -41,7 +42,7 @@ class InATransaction(TestCase):
     def test_drain(self):
         run = bill.enqueue()
         drain()
-        self.assertEqual(run.result(0), 1)
+        self.assertEqual((run.result(0), len(mail.outbox)), (1, 1))
 
     def test_processes(self):
         run = bill.enqueue()

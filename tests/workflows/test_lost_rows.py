@@ -7,6 +7,7 @@ import pytest
 from django_durable import Status, arecv, control, recv, send, step, step_context, workflow
 from django_durable.exceptions import ReferenceLost
 from django_durable.testing import drain
+from tests.support.child_processes import burst
 from tests.testapp.models import Customer, Restaurant
 
 pytestmark = pytest.mark.django_db
@@ -169,8 +170,8 @@ def test_an_isolated_step_takes_and_returns_a_deleted_row():
         return returned.pk, key
 
     run = body.enqueue(row := Customer.objects.create())
-    drain()
+    burst()
     Customer.objects.all().delete()
     send(run, None)
-    drain()
+    burst()
     assert run.result() == (row.pk, row.pk)

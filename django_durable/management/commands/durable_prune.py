@@ -7,18 +7,14 @@ from datetime import timedelta
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
-from django.db.models import QuerySet
-from django.utils import timezone
 
 from django_durable.conf import settings
 from django_durable.core.durations import in_words
-from django_durable.core.header_keys import KEEP_HEADER
 from django_durable.core.states import FINAL, LABELS, Status
 from django_durable.management.arguments import parse_age, parse_statuses
 from django_durable.management.base import DurableCommand, add_database_option, add_noinput_option
 from django_durable.management.output import ProgressBar, pluralize
-from django_durable.models import WorkflowStatus
-from django_durable.worker.maintenance.retention import Pruner, Rule
+from django_durable.worker.maintenance.retention import Pruner
 
 
 class Command(DurableCommand):
@@ -49,22 +45,19 @@ class Command(DurableCommand):
         if options["older_than"] is None:
             retention = {status: age for status, age in settings().retention.items() if status in wanted}
         else:
-            retention = dict.fromkeys(wanted, self._read_age(options).total_seconds())
+            retention = dict.fromkeys(wanted, _read_age(options["older_than"]).total_seconds())
         pruner = Pruner(using, retention, applies_keep=Status.SUCCESS in wanted)
-        if not (rules := pruner.list_rules()):
+        if not (counts := pruner.count()):
             raise CommandError(
                 "DURABLE['RETENTION'] keeps these runs forever; give an age, such as --older-than 30d"
             )
-        counts = {rule: self._count_runs(rule, using) for rule in rules}
         for rule, count in counts.items():
             label = LABELS[Status(rule.status)].lower() + (" with keep=" if rule.is_keep else "")
             self.stdout.write(f"{count:>10,} {label}, finished more than {in_words(rule.age)} ago")
         if options["dry_run"]:
             return
         if total := sum(counts.values()):
-            self.confirm(
-                f"Permanently delete up to {pluralize(total, 'run')}, including the history?", options
-            )
+            self.confirm(f"Permanently delete {pluralize(total, 'run')}, including the history?", options)
         deleted = 0
         with ProgressBar(total, self.stderr) as progress:
             while True:
@@ -75,29 +68,10 @@ class Command(DurableCommand):
                     break
         self.stdout.write(f"{deleted:>10,} deleted")
 
-    def _read_age(self, options: dict[str, Any]) -> timedelta:
-        """Return --older-than as a timedelta.
 
-        A number without a unit is rejected in interactive use, since the user may mean days. In a script it
-        means seconds, with a warning.
-        """
-        text = str(options["older_than"]).strip()
-        try:
-            age = options["older_than"] if isinstance(options["older_than"], timedelta) else parse_age(text)
-        except ArgumentTypeError as error:
-            raise CommandError(f"argument --older-than: {error}") from None
-        if age and text.replace(".", "").isdecimal():
-            advice = f"write {text}d for days or {text}s for seconds"
-            if self.can_ask(options):
-                raise CommandError(f"--older-than needs a unit: {advice}")
-            self.stderr.write(f"--older-than has no unit, so it means seconds; {advice}", self.style.WARNING)
-        return age
-
-    def _count_runs(self, rule: Rule, using: str) -> int:
-        runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using)
-        runs = runs.filter(status=rule.status, completed_at__lt=timezone.now() - rule.age)
-        if rule.is_keep:
-            return runs.filter(
-                headers__has_key=KEEP_HEADER, headers__keep=int(rule.age.total_seconds())
-            ).count()
-        return runs.exclude(status=Status.SUCCESS, headers__has_key=KEEP_HEADER).count()
+def _read_age(given: object) -> timedelta:
+    """Parse --older-than. argparse can't do that, since it doesn't see the options of `call_command()`."""
+    try:
+        return given if isinstance(given, timedelta) else parse_age(str(given))
+    except ArgumentTypeError as error:
+        raise CommandError(f"argument --older-than: {error}") from None

@@ -19,6 +19,7 @@ from django.db.models import ForeignKey, ManyToOneRel
 from django_durable.core.states import FINAL, Status
 from django_durable.database import statements
 from django_durable.database.retry import bounded_transaction
+from django_durable.database.statements import plain_array, text_array
 from django_durable.models import WorkflowStatus
 
 BATCH = 500
@@ -76,6 +77,7 @@ class Pruner:
         self.batch = batch
         self._reached: dict[Rule, datetime] = {}  # where each unfinished pass continues
         self._cutoffs: dict[Rule, datetime] = {}  # where each rule's latest pass ends
+        self._released: list[str] = []  # old runs that deleted runs may have kept, such as their children
         self._full_pass_at = time.monotonic() + FULL_PASS_INTERVAL
         self._bucket = ""  # the last rate limit whose old timestamps were deleted
         self._reported: set[str] = set()  # foreign keys
@@ -89,21 +91,35 @@ class Pruner:
             Rule(Status.SUCCESS.value, timedelta(seconds=each), is_keep=True) for (each,) in periods
         ]
 
+    def count(self) -> dict[Rule, int]:
+        """Return the number of runs that each rule would delete."""
+        rules = self.list_rules()
+        referenced = text_array(run for _, found in find_references(None, self.using) for run in found)
+        params = {**_build_params(rules), "referenced": referenced}
+        counts = dict(statements.fetch("select_prunable_counts", params, self.using))
+        return {rule: counts.get(position, 0) for position, rule in enumerate(rules, 1)}
+
     def run_once(self) -> Pruned:
-        """Delete a batch of old runs for each retention rule, and a batch of old rate-limit timestamps."""
+        """Delete a batch of old runs for each retention rule, and a batch of old rate-limit timestamps.
+
+        The runs that an earlier batch has kept go first, so that no pass has to start over to find them.
+        """
+        rules = self.list_rules()
+        if self._released:
+            return Pruned(self._prune_released(rules), is_cut_short=True)
         if time.monotonic() >= self._full_pass_at:
             self._full_pass_at = time.monotonic() + FULL_PASS_INTERVAL
             self._cutoffs.clear()
         done = Pruned()
-        for rule in self.list_rules():
+        for rule in rules:
             start = self._reached.pop(rule, None) or self._begin_pass(rule)
-            count, reached = self._prune(rule, start) if start else (0, None)
+            count, reached = self._prune(rule, start, rules) if start else (0, None)
             if reached is not None:
                 self._reached[rule] = reached
                 done.is_cut_short = True
             done.runs[rule.status] += count
         done.starts = self._prune_starts()
-        done.is_cut_short = done.is_cut_short or done.starts >= self.batch or self._bucket != ""
+        done.is_cut_short |= bool(self._released) or done.starts >= self.batch or self._bucket != ""
         return done
 
     def _begin_pass(self, rule: Rule) -> datetime | None:
@@ -115,7 +131,7 @@ class Pruner:
         self._cutoffs[rule] = cutoff.replace(tzinfo=UTC)
         return start.replace(tzinfo=UTC) if start else None
 
-    def _prune(self, rule: Rule, after: datetime) -> tuple[int, datetime | None]:
+    def _prune(self, rule: Rule, after: datetime, rules: list[Rule]) -> tuple[int, datetime | None]:
         """Delete a batch of the runs that are too old under `rule`.
 
         Return how many were deleted, and a cursor to pass as `after` next time, or None at the end.
@@ -124,12 +140,28 @@ class Pruner:
         statement = "lock_runs_past_keep" if rule.is_keep else "lock_old_runs"
         with bounded_transaction(self.using):
             ended_at: dict[str, datetime] = dict(statements.fetch(statement, params, self.using))
-            if ids := sorted(ended_at.keys() - self._find_referenced(list(ended_at))):
-                statements.change("delete_runs", {"ids": ids}, self.using)
+            ids = self._delete(list(ended_at), rules)
         if len(ended_at) < self.batch:
             return len(ids), None
         # If nothing was deleted, the same runs must not come up again.
         return len(ids), max(ended_at.values()) + timedelta(microseconds=0 if ids else 1)
+
+    def _prune_released(self, rules: list[Rule]) -> Counter[str]:
+        """Delete a batch of the runs that deleted runs have kept. Return their numbers by status."""
+        params = {**_build_params(rules), "ids": text_array(self._released[-self.batch :])}
+        del self._released[-self.batch :]
+        with bounded_transaction(self.using):
+            statuses: dict[str, str] = dict(statements.fetch("lock_released_runs", params, self.using))
+            return Counter(statuses[each] for each in self._delete(list(statuses), rules))
+
+    def _delete(self, locked: list[str], rules: list[Rule]) -> list[str]:
+        """Delete the runs that the project doesn't refer to, and return their ids."""
+        if ids := sorted(set(locked) - self._find_referenced(locked)):
+            params = {**_build_params(rules), "ids": text_array(ids)}
+            dependents = statements.fetch("select_dependent_runs", params, self.using)
+            self._released += [run for (run,) in dependents]
+            statements.change("delete_runs", {"ids": ids}, self.using)
+        return ids
 
     def _find_referenced(self, ids: list[str]) -> set[str]:
         """Return the runs that can't be deleted, because rows of the project refer to them."""
@@ -151,10 +183,19 @@ class Pruner:
         return int(count)
 
 
-def find_references(ids: Sequence[str], using: str) -> Iterator[tuple[ForeignKey[Any, Any], set[str]]]:
-    """Yield each of the project's foreign keys to runs, with those of the `ids` that it refers to."""
-    for key in _list_foreign_keys(using) if ids else ():
-        rows = key.model._base_manager.using(using).filter(**{f"{key.attname}__in": ids})
+def _build_params(rules: list[Rule]) -> dict[str, str]:
+    return {
+        "statuses": text_array(rule.status for rule in rules),
+        "seconds": plain_array(rule.age.total_seconds() for rule in rules),
+        "are_keep": plain_array(rule.is_keep for rule in rules),
+    }
+
+
+def find_references(ids: Sequence[str] | None, using: str) -> Iterator[tuple[ForeignKey[Any, Any], set[str]]]:
+    """Yield each of the project's foreign keys to runs, with the runs that it refers to, among any `ids`."""
+    for key in _list_foreign_keys(using) if ids is None or ids else ():
+        wanted = {f"{key.attname}__isnull": False} if ids is None else {f"{key.attname}__in": ids}
+        rows = key.model._base_manager.using(using).filter(**wanted)
         yield key, set(rows.order_by().values_list(key.attname, flat=True).distinct())
 
 

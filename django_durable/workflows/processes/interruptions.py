@@ -13,7 +13,7 @@ from types import FrameType
 
 from django.db import transaction
 
-from django_durable.database.connections import cancel_queries
+from django_durable.database.connections import INTERRUPTS, cancel_queries
 from django_durable.exceptions import Superseded
 
 SHORTEST_ALARM = 0.001  # seconds
@@ -42,6 +42,7 @@ class Interruption:
         self._has_raised = True
         was_interrupted.set()
         cancel_queries()
+        vars(self._error)[INTERRUPTS] = True
         raise self._error
 
     def postpone(self) -> None:

@@ -23,7 +23,7 @@ from weakref import WeakKeyDictionary
 from asgiref.sync import sync_to_async
 from django.db import Error
 
-from django_durable import exceptions
+from django_durable import compat, exceptions
 from django_durable.core.obstacles import Obstacle
 from django_durable.database import logins, tenants
 from django_durable.database.locks import WaitKind, create_slot
@@ -45,13 +45,18 @@ from django_durable.workflows.processes.channel import (
     Kind,
     Target,
 )
-from django_durable.workflows.processes.process import bind_step, call_with_instances, convert_soft_timeout
+from django_durable.workflows.processes.process import (
+    bind_step,
+    call_with_instances,
+    convert_soft_timeout,
+    is_task_process,
+)
 from django_durable.workflows.processes.process_pool import EXIT_TIMEOUT, pool
 from django_durable.workflows.processes.supervision import Exit
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.runtime.driver import record_loss
-from django_durable.workflows.runtime.hooks import is_draining, is_eager
+from django_durable.workflows.runtime.hooks import is_draining
 from django_durable.workflows.runtime.threads import wait_uncancellable
 
 # The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
@@ -74,7 +79,7 @@ _process_slots: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] 
 
 def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """Call the step in a task process, and return its value or raise its error."""
-    if _runs_in_place(step):
+    if runs_in_place():
         with convert_soft_timeout("step", step.name, step.soft_timeout):
             return call_with_instances(step.function, args, kwargs)
     return call_in_process(_build_target(step), args, kwargs, step.may_clean_up)
@@ -83,17 +88,19 @@ def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str
 async def acall_isolated(
     step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any], before_start: Callable[[], None]
 ) -> Any:
-    if _runs_in_place(step):
+    if runs_in_place():
         return await sync_to_async(call_isolated)(step, args, kwargs)
     return await acall_in_process(_build_target(step), args, kwargs, before_start)
 
 
-def _runs_in_place(step: StepDeclaration) -> bool:
-    """Return whether a test should call this isolated step in the current process.
+def runs_in_place() -> bool:
+    """Return whether to call isolated code in this process, because another wouldn't see a test's mocks.
 
-    A separate process wouldn't see the test's uncommitted rows or its mocks.
+    In a test, only a worker starts processes.
     """
-    return is_eager.get() or (step.isolated == REUSE and is_draining.get())
+    context = enclosing_workflow()
+    in_worker = is_task_process() or (context is not None and context.host.in_worker)
+    return not in_worker and (is_draining.get() or compat.is_in_test())
 
 
 def _build_target(step: StepDeclaration) -> Target:

@@ -15,6 +15,7 @@ from celery import chain, chord
 from django.core.management import call_command
 from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
+from django.test import override_settings
 
 from tests.releases.celery_project.at_most_once import cut_off, recover
 from tests.releases.celery_project.redelivery import lose, redeliver
@@ -57,7 +58,8 @@ def finish():
     from django_durable.testing import shift
 
     before = read_results()
-    shift(3600)
+    with override_settings(DEBUG=True):
+        shift(3600)
     call_command("run_queues", "--burst", "--no-scheduler", "--queue=celery", "-v0")
     print(json.dumps({"before": before, "after": read_results(), "calls": calls}, default=repr))
 

@@ -134,13 +134,6 @@ EXCEPTIONS = [
     ),
     Cells(
         DROPPED,
-        "backfill",
-        f"{UNIQUE} follow replace expires_in",
-        "Backfilling a schedule",
-        "Every occurrence gets a run, so they can overlap. To prevent that, give them a limit.",
-    ),
-    Cells(
-        DROPPED,
         "run_now backfill",
         "tenant",
         "`run_now()` and `backfill()`",

@@ -55,7 +55,7 @@ def judge(db, settings, monkeypatch):
         cases[0].processes.append(target.limits)
         return execution.bind_task(args, kwargs)()
 
-    monkeypatch.setattr(execution.TaskAttempt, "_may_start_process", lambda attempt: True)
+    monkeypatch.setattr(execution, "runs_in_place", lambda: False)
     monkeypatch.setattr(execution, "call_in_process", call_here)
 
     def judge(kind, row, operation):

@@ -80,13 +80,12 @@ WORKFLOWS = """
 TOKEN_BACKEND = """
     from pathlib import Path
 
-    import psycopg
     from django.db.backends.postgresql import base
 
     class DatabaseWrapper(base.DatabaseWrapper):
         def get_connection_params(self):
             if Path("down").exists() and not Path("up").exists():
-                raise psycopg.OperationalError("the token service did not answer")
+                raise LookupError("the token service did not answer")
             return super().get_connection_params()
 """
 # pg_repack logs each changed row with a trigger of this name, and applies the log in order to its copy.
@@ -353,28 +352,83 @@ def test_a_long_lock_on_the_table_does_not_pile_up_sessions(shop, postgres, proj
     worker.until(lambda: shop.get_status(last) == "SUCCESS")
 
 
-def test_the_manuals_statement_repairs_the_functions_after_a_move_to_another_schema(shop, postgres, project):
+def move_tables(postgres):
     postgres.query("CREATE SCHEMA private")
     for (table,) in postgres.query("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"):
         postgres.query(f"ALTER TABLE {table} SET SCHEMA private")
     postgres.query("ALTER DATABASE postgres SET search_path = private, public")
-    postgres.query(find_sql("ALTER FUNCTION"))
+
+
+def rename_schema(postgres):
+    postgres.query('ALTER SCHEMA public RENAME TO "Our shop"')
+    postgres.query('ALTER DATABASE postgres SET search_path = "Our shop"')
+
+
+@pytest.mark.parametrize("move", [move_tables, rename_schema])
+def test_migrate_points_the_functions_at_the_new_schema_of_the_tables(shop, postgres, project, move):
+    move(postgres)
+    project.manage("migrate")
     shop.enqueue("buy")
+    assert "Repaired" not in project.manage("run_queues", "--burst")
+    assert shop.notes == ["charge", "refund"]
+
+
+def test_a_starting_worker_repairs_the_functions_too(shop, postgres, project):
+    shop.enqueue("buy")
+    rename_schema(postgres)
     project.manage("run_queues", "--burst")
     assert shop.notes == ["charge", "refund"]
 
 
-def test_the_manuals_statements_keep_the_roles_of_supabase_out(postgres):
-    postgres.query("""
-        CREATE ROLE anon;
-        CREATE ROLE authenticated;
-        GRANT ALL ON ALL TABLES IN SCHEMA public TO anon, authenticated;
-        ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO anon, authenticated
-    """)
-    postgres.query(find_sql("FROM anon"))
-    postgres.query("CREATE TABLE durable_later ()")
-    assert not postgres.query(
-        "SELECT FROM information_schema.table_privileges WHERE grantee ~ 'anon|authenticated'"
-    )
+def test_a_worker_that_may_not_repair_the_functions_does_not_start(shop, postgres, project):
+    shop.use_own_role()
+    shop.enqueue("buy")
+    rename_schema(postgres)
+    assert project.worker().says("as the owner of the tables").wait() == 1
+    assert not shop.notes
+
+
+def grant_like_supabase(postgres):
+    roles = "anon, authenticated"
+    postgres.query("CREATE ROLE anon; CREATE ROLE authenticated; CREATE TABLE durable_goods (id serial)")
+    for kind in ("TABLES", "SEQUENCES", "FUNCTIONS"):
+        postgres.query(f"GRANT ALL ON ALL {kind} IN SCHEMA public TO {roles}")
+        postgres.query(f"ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON {kind} TO {roles}")
+
+
+def list_granted(postgres, role):
+    query = "SELECT relname FROM pg_class, aclexplode(relacl) AS acl WHERE acl.grantee = %s::regrole"
+    return {name for (name,) in postgres.query(query, role) if name.startswith("durable_")}
+
+
+def test_migrate_takes_old_and_new_tables_from_the_roles_of_supabase(postgres, project):
+    grant_like_supabase(postgres)
+    add_celery(project)
+    assert "REVOKE ALL ON durable_celery" in project.manage("migrate")
+    for role in ("anon", "authenticated"):
+        assert list_granted(postgres, role) == {"durable_goods", "durable_goods_id_seq"}
+        for call in ("durable_enqueue('mail')", "durable_send('run', '1')"):
+            with pytest.raises(psycopg.errors.InsufficientPrivilege):
+                postgres.query(f"SET ROLE {role}; SELECT {call}")
+
+
+def test_the_manuals_function_lets_a_role_of_supabase_enqueue(postgres, project):
+    grant_like_supabase(postgres)
+    postgres.query(find_sql("SECURITY DEFINER"))
+    project.manage("migrate")
+    postgres.query("SET ROLE authenticated; SELECT request_export()")
+    assert postgres.value("SELECT count(*) FROM durable_workflow_status") == 1
     with pytest.raises(psycopg.errors.InsufficientPrivilege):
-        postgres.query("SET ROLE anon; SELECT durable_enqueue('mail')")
+        postgres.query("SET ROLE anon; SELECT request_export()")
+
+
+def test_a_role_of_supabase_keeps_the_table_whose_policy_names_it(postgres, project):
+    grant_like_supabase(postgres)
+    postgres.query("""
+        ALTER TABLE durable_workflow_status ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY mail ON durable_workflow_status TO authenticated USING (name = 'mail')
+    """)
+    project.manage("migrate")
+    kept = list_granted(postgres, "authenticated") - list_granted(postgres, "anon")
+    assert kept == {"durable_workflow_status", "durable_line_seq", "durable_claim_seq"}
+    postgres.query("SET ROLE authenticated; SELECT durable_enqueue('mail')")

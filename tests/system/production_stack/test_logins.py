@@ -78,6 +78,25 @@ TOKEN_BACKEND = """
         def get_new_connection(self, params):
             return super().get_new_connection({**params, "password": Path("token").read_text()})
 """
+SLOW_TOKEN = """
+    from unittest import mock
+
+    @step(isolated=True, soft_timeout=0.5, soft_timeout_error=ZeroDivisionError)
+    def wait_for_token():
+        with mock.patch.object(Path, "read_text", lambda path: time.sleep(60)):
+            try:
+                connection.ensure_connection()
+            except ZeroDivisionError:
+                return "cleaned up"
+
+    @workflow(name="slow token")
+    def slow_token():
+        assert wait_for_token() == "cleaned up"
+"""
+ALSO_IN_POOL = """
+        def get_connection_params(self):
+            return {**super().get_connection_params(), "password": Path("token").read_text()}
+"""
 
 
 class Shop:
@@ -188,6 +207,61 @@ def test_a_worker_that_logs_in_with_tokens_resumes_claiming_once_it_gets_a_valid
     (project.folder / "token").write_text("new")
 
     until(lambda: shop.list_runs("SUCCESS") and not shop.fails_probe())
+
+
+@pytest.mark.parametrize("since", ["the start", "a restart of the server"])
+@pytest.mark.parametrize("is_pooled", [False, True])
+def test_runs_wait_while_the_backend_gets_no_token(shop, postgres, project, is_pooled, since):
+    project.write("tokens/base.py", TOKEN_BACKEND + ALSO_IN_POOL)
+    project.write("settings.py", "DATABASES['default']['ENGINE'] = 'tokens'")
+    if is_pooled:
+        project.write("settings.py", "DATABASES['default']['OPTIONS'] = {'pool': {'max_size': 20}}")
+    token = project.folder / "token"
+    if since == "the start":
+        worker = project.worker()
+    else:
+        token.write_text("old")
+        worker = shop.start_worker()
+        shop.enqueue("connected")
+        worker.until((project.folder / "connected").exists)
+        token.unlink()
+        postgres.query("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'shop'")
+    (project.folder / "finish").touch()
+    for name in ("step", "async", "process"):
+        shop.enqueue(name)
+    worker.says("connection failed: FileNotFoundError")
+
+    token.write_text("old")
+
+    worker.until(lambda: not any(map(shop.list_runs, ["ENQUEUED", "PENDING", "DELAYED"])))
+    assert not shop.list_runs("ERROR")
+    assert "Traceback" not in worker.output
+
+
+def test_a_soft_time_limit_that_ends_while_connecting_is_no_outage(shop, project):
+    project.write("tokens/base.py", TOKEN_BACKEND)
+    project.write("settings.py", "DATABASES['default']['ENGINE'] = 'tokens'")
+    project.write("app/workflows.py", SLOW_TOKEN)
+    (project.folder / "token").write_text("old")
+    shop.enqueue("slow token")
+    project.manage("run_queues", "--burst")
+    assert shop.list_runs("SUCCESS") == {"slow token"}
+
+
+def test_runs_wait_while_only_new_connections_get_no_token(shop, project):
+    project.write("tokens/base.py", TOKEN_BACKEND)
+    project.write("settings.py", "DATABASES['default']['ENGINE'] = 'tokens'")
+    (token := project.folder / "token").write_text("old")
+    worker = shop.start_worker()
+    token.unlink()
+    names = {"step", "async", "process"}
+    for name in names:
+        shop.enqueue(name)
+    worker.until(lambda: shop.list_runs("PENDING") == names and worker.output.count("is unreachable") > 20)
+
+    token.write_text("old")
+
+    worker.until(lambda: shop.list_runs("SUCCESS") == names)
 
 
 def test_a_run_survives_a_brief_login_rejection(shop, postgres, project):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from io import StringIO
 
 import pytest
 from django.apps import apps
@@ -129,7 +130,94 @@ def test_runs_that_a_foreign_key_refers_to_are_kept_and_the_others_are_deleted(e
     referenced = {export_model.objects.create(run_id=ended(9)).run_id for _ in range(3)}
     ended(8)
     pruner = Pruner("default", {"SUCCESS": DAY}, batch=2)
+    assert list(pruner.count().values()) == [1]
     while pruner.run_once().is_cut_short:
         pass
     assert set(WorkflowStatus.objects.values_list("id", flat=True)) == referenced
     assert caplog.text.count("testapp.Export.run") == 1
+
+
+def build_chain(*statuses, parent=None):
+    """Store runs that ended over a week ago, each the parent of the next. Return their ids."""
+    runs = []
+    for depth, status in enumerate(statuses):
+        end = Now() - timedelta(days=8, seconds=depth)
+        runs.append(WorkflowFactory.build(status=status, completed_at=end, parent_id=parent))
+        parent = runs[-1].id
+    return [run.id for run in WorkflowStatus.objects.bulk_create(runs)]
+
+
+def prune(*options):
+    """Run durable_prune, check that it deletes as many runs as it lists, and return the ids of the others."""
+    call_command("durable_prune", "--older-than=7d", *options, stdout=(out := StringIO()))
+    *listed, deleted = (int(line.split()[0]) for line in out.getvalue().splitlines())
+    assert sum(listed) == deleted
+    return set(WorkflowStatus.objects.values_list("id", flat=True))
+
+
+@pytest.mark.django_db
+def test_durable_prune_deletes_every_generation():
+    root, *_ = build_chain(*[Status.ERROR] * 11, Status.SUCCESS)
+    for _ in range(3):
+        build_chain(Status.CANCELLED, Status.CANCELLED, parent=root)
+    assert not prune()
+
+
+@pytest.mark.django_db
+def test_durable_prune_neither_lists_nor_deletes_the_runs_that_are_still_needed(export_model):
+    unfinished, young = echo.enqueue(1).id, ended(1, Status.ERROR)
+    referenced = export_model.objects.create(run_id=ended(9, Status.ERROR)).run_id
+    kept = {unfinished, young, referenced}
+    for parent in list(kept):
+        *needed, _ = build_chain(Status.ERROR, Status.CANCELLED, Status.SUCCESS, Status.ERROR, parent=parent)
+        kept.update(needed)
+    assert prune() == kept
+
+
+@pytest.mark.django_db
+def test_durable_prune_keeps_the_descendants_that_are_young_or_have_another_status():
+    _, *others = build_chain(Status.ERROR, Status.CANCELLED, Status.ERROR)
+    _, *young = build_chain(Status.ERROR, Status.ERROR, Status.ERROR)
+    WorkflowStatus.objects.filter(pk=young[0]).update(completed_at=Now())
+    assert prune("--status=failed") == {*others, *young}
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(("handler_age", "left"), [(8, 0), (1, 3)])
+def test_a_run_is_pruned_together_with_its_failed_handler(drain, handler_age, left):
+    @workflow
+    def report(failure):
+        raise ConnectionError
+
+    @workflow(on_failure=report)
+    def order():
+        echo.enqueue(1)
+        raise LookupError
+
+    run = order.enqueue()
+    drain()
+    [handler] = run.follow_ups()
+    assert handler.status == Status.ERROR
+    WorkflowStatus.objects.update(completed_at=Now() - timedelta(days=9))
+    WorkflowStatus.objects.filter(pk=handler.id).update(completed_at=Now() - timedelta(days=handler_age))
+    assert len(prune()) == left
+
+
+@pytest.mark.django_db
+def test_a_worker_deletes_every_generation_without_a_pause():
+    build_chain(*[Status.ERROR] * 5)
+    pruning = Prune(Pruner("default", {"ERROR": DAY}, batch=2))
+    while not pruning.tick():
+        pass
+    assert not WorkflowStatus.objects.exists()
+
+
+@pytest.mark.slow
+@pytest.mark.django_db
+@pytest.mark.usefixtures("new_tables")
+@pytest.mark.parametrize("is_kept", [False, True])
+def test_the_cost_of_pruning_a_chain_is_linear(is_kept):
+    build_chain(*[Status.ERROR] * 200, parent=echo.enqueue(1).id if is_kept else None)
+    before = count_rows_read()
+    assert len(prune()) == (201 if is_kept else 0)
+    assert count_rows_read() - before < 200 * 25

@@ -16,6 +16,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import date
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from django.db import OperationalError, connection
@@ -44,17 +45,23 @@ from django_durable.exceptions import (
 from django_durable.models import WorkflowStatus
 from django_durable.testing import shift
 from django_durable.workflows.processes import isolated
-from tests.support.child_processes import day_after, is_running
+from tests.support.child_processes import burst, day_after, is_running
 from tests.support.still_clock import StillClock
 from tests.support.waiting import until
 from tests.testapp.models import Customer
 
 
+@pytest.fixture(autouse=True)
+def _as_in_production(monkeypatch):
+    """Give a step that is called directly its process, which it doesn't get in a test."""
+    monkeypatch.setattr(isolated, "compat", SimpleNamespace(is_in_test=lambda: False))
+
+
 @pytest.fixture
-def run(drain):
+def run(transactional_db):
     def run(workflow):
         handle = workflow.enqueue()
-        drain()
+        burst()
         return handle
 
     return run
@@ -190,7 +197,7 @@ def read_keys(rows):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_an_isolated_step_loads_a_lazy_model_argument_or_raises_if_its_row_was_deleted(drain):
+def test_an_isolated_step_loads_a_lazy_model_argument_or_raises_if_its_row_was_deleted():
     @workflow
     def body(customer):
         return read_keys([customer])
@@ -202,7 +209,7 @@ def test_an_isolated_step_loads_a_lazy_model_argument_or_raises_if_its_row_was_d
     kept, deleted = Customer.objects.create(), Customer.objects.create()
     runs = [(each.enqueue(kept), each.enqueue(deleted)) for each in (body, async_body)]
     deleted.delete()
-    drain()
+    burst()
     for found, lost in runs:
         assert found.result() == [kept.pk]
         with pytest.raises(ReferenceLost):
@@ -220,7 +227,7 @@ def test_invalid_isolation_options_and_arguments_that_cannot_be_pickled_are_refu
         takes(lambda: None)
 
 
-def test_a_running_step_can_detect_that_its_run_was_cancelled(run):
+def test_a_running_step_can_detect_that_its_run_was_cancelled(drain):
     seen = []
 
     @step
@@ -235,12 +242,14 @@ def test_a_running_step_can_detect_that_its_run_was_cancelled(run):
     def body():
         long()
 
-    assert run(body).status == Status.CANCELLED
+    handle = body.enqueue()
+    drain()
+    assert handle.status == Status.CANCELLED
     assert seen == [False, True]
     assert not cancelled()
 
 
-def test_progress_updates_are_throttled_but_the_final_one_is_written(run, monkeypatch):
+def test_progress_updates_are_throttled_but_the_final_one_is_written(drain, monkeypatch):
     StillClock(monkeypatch, "workflows.calls.events")
 
     @step
@@ -255,7 +264,8 @@ def test_progress_updates_are_throttled_but_the_final_one_is_written(run, monkey
         long()
 
     seen = []
-    handle = run(body)
+    handle = body.enqueue()
+    drain()
     assert seen == [0.1]
     assert get_event(handle.id, "progress") == 1
 
@@ -275,7 +285,7 @@ def test_an_unpicklable_result_fails_with_an_error_that_names_its_type(run):
 
 
 @pytest.mark.parametrize("atomic", [False, True])
-def test_a_steps_partial_result_is_not_recorded_if_its_run_has_timed_out(run, atomic):
+def test_a_steps_partial_result_is_not_recorded_if_its_run_has_timed_out(drain, atomic):
     @step(atomic=atomic)
     def convert():
         until(cancelled)
@@ -285,7 +295,8 @@ def test_a_steps_partial_result_is_not_recorded_if_its_run_has_timed_out(run, at
     def body():
         return convert()
 
-    handle = run(body)
+    handle = body.enqueue()
+    drain()
     assert (handle.status, handle.steps()) == (Status.CANCELLED, [])
 
 
@@ -612,7 +623,7 @@ def converts():
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("broken", ["project", "step"])
-def test_a_run_is_deferred_if_the_isolated_process_cannot_load_its_code(run, drain, monkeypatch, broken):
+def test_a_run_is_deferred_if_the_isolated_process_cannot_load_its_code(run, monkeypatch, broken):
     @workflow
     def body():
         return converts()
@@ -626,5 +637,5 @@ def test_a_run_is_deferred_if_the_isolated_process_cannot_load_its_code(run, dra
         handle = run(body)
     assert handle.status == Status.DELAYED
     shift(3600)
-    drain()
+    burst()
     assert handle.result() == "converted"

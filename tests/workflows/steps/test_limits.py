@@ -26,6 +26,7 @@ from django_durable.testing import drain, shift
 from django_durable.worker.maintenance.retention import Pruner
 from django_durable.workflows.steps import limits
 from tests.factories import QueueFactory
+from tests.support.child_processes import burst
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
@@ -327,13 +328,15 @@ def get_pid():
     return os.getpid()
 
 
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
 def test_an_isolated_step_suspends_its_run_while_its_limit_key_is_on_hold():
     Limit.objects.hold("stripe", HOUR)
     run = workflow(name="isolated")(lambda: get_pid()).enqueue()
-    drain()
+    burst()
     assert run.status == Status.WAITING
     Limit.objects.lift("stripe")
-    drain()
+    burst()
     assert run.result() != os.getpid()
 
 

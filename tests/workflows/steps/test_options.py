@@ -9,6 +9,7 @@ import pytest
 from django_durable import StepContext, step, step_context, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Limit
+from tests.support.child_processes import burst
 
 
 @step(timeout=100)
@@ -53,7 +54,10 @@ def test_a_limit_key_can_be_set_for_a_single_step_call(drain):
 @pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_soft_timeout_can_raise_a_custom_exception_class():
-    assert nap.using(isolated=True, soft_timeout=0.2, soft_timeout_error=ZeroDivisionError)() == "interrupted"
+    limited = nap.using(isolated=True, soft_timeout=0.2, soft_timeout_error=ZeroDivisionError)
+    run = workflow(name="limited")(lambda: limited()).enqueue()
+    burst()
+    assert run.result(timeout=0) == "interrupted"
 
 
 @pytest.mark.parametrize(

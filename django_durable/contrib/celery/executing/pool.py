@@ -56,5 +56,4 @@ def get_isolation(has_time_limit: bool) -> integration.Isolation:
         return "reuse"
     if not (has_time_limit and integration.can_fork()):
         return False  # Time limits aren't enforced in this process.
-    # With "reuse", drain() executes the step in the test's process, where it sees the test's rows and mocks.
-    return "reuse" if integration.is_draining.get() or asks_for_prefork(get_app()) else True
+    return "reuse" if asks_for_prefork(get_app()) else True

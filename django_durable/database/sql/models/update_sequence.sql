@@ -1,4 +1,4 @@
--- Advance a sequence past `highest`, unless it is already there. Send lock_sequence_repair first.
+-- Advance a sequence past `highest`, unless it is already there. Send lock_repairs first.
 -- It draws a number to find out, because a restarted sequence has no last value, however far ahead it is.
 --   indexes    none
 --   locks      the sequence, as nextval() does

@@ -1,4 +1,4 @@
--- Wait for other repairs of sequences.
+-- Wait for other repairs.
 --   indexes    none
 --   locks      an advisory lock, until the transaction ends
 --   returns    nothing
