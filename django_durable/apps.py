@@ -15,7 +15,7 @@ from django.db.backends.signals import connection_created
 from django.db.models.signals import post_migrate, pre_migrate
 from django.utils.translation import gettext_lazy
 
-from django_durable import discovery
+from django_durable import compat, discovery
 from django_durable.conf import is_eager_configured
 from django_durable.core.formats import PREVIOUS_FORMAT, PREVIOUS_RELEASE
 
@@ -139,7 +139,7 @@ class DurableConfig(AppConfig):
     def ready(self) -> None:
         # These modules need the models, which are loaded by now. Importing `checks` registers the checks.
         from django_durable import checks, logs
-        from django_durable.database import routing, sessions
+        from django_durable.database import routing, sessions, tenants
         from django_durable.models import sync
         from django_durable.payloads import model_references
         from django_durable.registry import workflows
@@ -147,6 +147,8 @@ class DurableConfig(AppConfig):
         model_references.register()
         set_up = partial(sessions.set_interval_style, routing.aliases)
         connection_created.connect(set_up, weak=False, dispatch_uid="django_durable.intervals")
+        if tenants.is_installed() and apps.is_installed("django.contrib.contenttypes"):
+            compat.cache_content_types_by_schema()
         sync.register()
         logs.connect()
         workflows.register_finder(_find_declaration)

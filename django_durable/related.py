@@ -44,7 +44,7 @@ class Runs:
 
     A run's children, undos and failure handlers inherit its links. So does a workflow that a task enqueues,
     but not a task that it enqueues, nor a run that a step enqueues. A model shares its runs with its parent
-    model. `exists()` needs rows and runs in one database.
+    model. `exists()` needs rows and runs in one database. A tenant doesn't get the runs of other tenants.
 
     Args:
         on_delete: With `"cancel"`, deleting a row cancels its unfinished runs in the same transaction. By
@@ -96,8 +96,9 @@ class Runs:
             return bound
         from django_durable.inspection.filters import Filters, build_queryset
         from django_durable.inspection.querysets import RowRuns
+        from django_durable.runs.caller_context import build_tenant_filter
 
-        runs = build_queryset(Filters(about=instance), routing.current())
+        runs = build_queryset(Filters(about=instance), routing.current()).filter(build_tenant_filter())
         return RowRuns(runs.model, runs.query, runs.db).order_by("-created_at", "-id")
 
     def exists(self, **filters: Any) -> IsNull:
@@ -111,8 +112,9 @@ class Runs:
         """
         from django_durable.inspection.filters import build_filters, build_queryset
         from django_durable.models.about import HasRowKey
+        from django_durable.runs.caller_context import build_tenant_filter
 
-        runs = build_queryset(build_filters(None, filters), routing.current())
+        runs = build_queryset(build_filters(None, filters), routing.current()).filter(build_tenant_filter())
         keys = [
             OuterRowKey(model, index)
             for model in list_keyed_models(self.model)

@@ -9,6 +9,7 @@ from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import routing, statements
 from django_durable.models import Event, WorkflowStatus
 from django_durable.payloads import serializer
+from django_durable.runs.caller_context import build_tenant_filter
 from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.calls.handle import Handle
 
@@ -45,7 +46,7 @@ class RunProgress:
 
 
 def progress_of(run: str | Handle | WorkflowStatus) -> RunProgress | None:
-    """Return the `RunProgress` of a run, or `None` if it doesn't exist, for example after pruning.
+    """Return the `RunProgress` of a run, or `None` if it doesn't exist or is another tenant's.
 
     Example::
 
@@ -72,7 +73,7 @@ def _row(run: Handle) -> WorkflowStatus | None:
     if not statements.is_storable(run.id):
         return None
     runs = WorkflowStatus.objects.using(run.using).only("status")
-    row: WorkflowStatus | None = runs.filter(pk=run.id).first()
+    row: WorkflowStatus | None = runs.filter(build_tenant_filter(), pk=run.id).first()
     return row
 
 

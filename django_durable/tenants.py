@@ -15,8 +15,9 @@ __all__ = ["TenantContext"]
 class TenantContext:
     """Executes each run with the tenant that was active when it was enqueued.
 
-    List it in `DURABLE["CONTEXT"]`. As in a request, `connection.tenant` is the tenant's row. A run whose
-    schema has been dropped or renamed fails with `TenantNotFound`.
+    This hook always applies, before all others, so it needs no entry in `DURABLE["CONTEXT"]`. As in a
+    request, `connection.tenant` is the tenant's row. A run whose schema has been dropped or renamed fails
+    with `TenantNotFound`.
     """
 
     activates_tenant = True  # An async run loads the row before it enters this hook on the event loop.

@@ -26,7 +26,9 @@ from django.http import (
 from django.views.generic import View
 
 from django_durable import health
+from django_durable.database import tenants
 from django_durable.database.connections import close_unless_in_transaction
+from django_durable.health.survey import MAX_AGE
 from django_durable.run_progress import RunProgress, progress_of
 
 MaySee = Callable[[HttpRequest, str], bool]
@@ -41,8 +43,13 @@ UNBUFFERED = {"X-Accel-Buffering": "no", "Content-Encoding": "identity"}
 
 def may_view_runs(request: HttpRequest, run_id: str) -> bool:
     """Return whether the user has the admin's permission to view runs."""
+    return _has_permission(request, "durable.view_workflowstatus")
+
+
+def _has_permission(request: HttpRequest, permission: str) -> bool:
+    """Return whether the user has a permission. It covers all tenants, so only the public site grants it."""
     user = getattr(request, "user", None)
-    return user is not None and user.has_perm("durable.view_workflowstatus")
+    return user is not None and tenants.get_schema() is None and user.has_perm(permission)
 
 
 class RunView(View):
@@ -50,7 +57,8 @@ class RunView(View):
 
     By default, the user needs the permission to view runs. To decide for yourself, pass a function
     `may_see(request, run_id)` to `as_view()`. A request that is denied gets the same 404 as one for a run
-    that does not exist.
+    that does not exist. On a tenant's site, only such a function grants access, and never to the runs of
+    other tenants.
 
     Under ASGI, the response stays open until the run ends, and holds no connection between reads. Under WSGI,
     each response has one event, and the browser asks again after a second.
@@ -134,8 +142,7 @@ class GuardedView(View):
         given = request.headers.get("Authorization", "")
         if self.token and compare_digest(given.encode(), f"Bearer {self.token}".encode()):
             return True
-        user = getattr(request, "user", None)
-        return user is not None and user.has_perm("durable.view_queue")
+        return _has_permission(request, "durable.view_queue")
 
 
 class HealthView(GuardedView):
@@ -152,7 +159,7 @@ class HealthView(GuardedView):
         urlpatterns = [path("health/", HealthView.as_view(max_age=300))]
     """
 
-    max_age: timedelta | float | None = None  # how long a run may stay queued
+    max_age: timedelta | float | None = MAX_AGE  # how long a run may stay queued
     app_version: str | None = None  # the version that all workers must have
 
     def get(self, request: HttpRequest) -> JsonResponse:

@@ -332,6 +332,17 @@ def test_is_busy_is_true_only_while_the_connection_executes_a_query(other):
     assert (seen, compat.is_busy(other.connection)) == ([True], False)
 
 
+def test_move_to_this_thread_lets_another_thread_use_a_connection_as_its_own(other):
+    def query():
+        compat.move_to_this_thread(other)
+        connection.cursor().execute("SELECT 1")
+        other.inc_thread_sharing()  # The fixture closes it.
+        return connections["default"]
+
+    with ThreadPoolExecutor(1) as thread:
+        assert thread.submit(query).result() is other
+
+
 def test_ignore_max_age_keeps_a_connection_open_past_conn_max_age(other):
     other.close()
     other.settings_dict = {**other.settings_dict, "CONN_MAX_AGE": 0}

@@ -149,6 +149,17 @@ def test_the_max_age_option_of_the_health_check_accepts_seconds_but_not_a_string
         problems(max_age="1m")
 
 
+def test_by_default_the_health_check_fails_once_a_run_has_been_queued_for_15_minutes(load):
+    ExecutorFactory()
+    load.enqueue(0)
+    request = RequestFactory().get("/")
+    WorkflowStatus.objects.update(updated_at=Now() - timedelta(minutes=14))
+    assert (HealthView.as_view()(request).status_code, len(problems())) == (200, 0)
+    WorkflowStatus.objects.update(updated_at=Now() - timedelta(minutes=16))
+    assert (HealthView.as_view()(request).status_code, len(problems())) == (503, 1)
+    assert HealthView.as_view(max_age=None)(request).status_code == 200
+
+
 def test_the_health_check_reports_runs_that_are_queued_too_long_or_have_no_worker(load):
     ExecutorFactory(excluded_queues=["mail"])
     Queue.objects.set("mail")

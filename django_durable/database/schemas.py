@@ -1,6 +1,7 @@
-"""Finds a run's tenant under django-tenants, and keeps a deleted tenant's queries out of the public schema.
+"""Finds a run's tenant under django-tenants, and keeps that tenant's queries out of the public schema.
 
-Both schemas are on the search path, and PostgreSQL silently skips one that doesn't exist.
+They would end up there if the tenant were lost on the way to a thread, or if it were deleted: both schemas
+are on the search path, and PostgreSQL silently skips one that doesn't exist.
 """
 
 from __future__ import annotations
@@ -21,11 +22,16 @@ from django_durable.database import sql
 from django_durable.database.connections import get_driver_connection
 from django_durable.database.reuse import expire_set_up
 from django_durable.database.sessions import as_string
-from django_durable.exceptions import TenantNotFound
+from django_durable.exceptions import DurableError, TenantNotFound
+from django_durable.payloads.row_keys import is_tenant_table
 
 READ = re.compile(r"[\s(]*SELECT\b", re.IGNORECASE)
 WRITE = re.compile(r"\b(?:INSERT|UPDATE|DELETE|MERGE|TRUNCATE)\s", re.IGNORECASE)
 IDENTIFIER = re.compile(r'"([^"\s]+)"|(\w+)')
+TENANT_LOST = (
+    "The active tenant doesn't reach async code under asyncio.run() or run_sync(), which would use the "
+    "public schema. Call that code with asgiref's async_to_sync(), or activate the tenant inside it."
+)
 
 # The tenant with which the current run was enqueued, or None for the public schema.
 run_tenant: ContextVar[Any] = ContextVar("durable_run_tenant", default=None)
@@ -35,8 +41,25 @@ def get_tenant_connection() -> Any:
     return connections[getattr(settings, "TENANT_DB_ALIAS", DEFAULT_DB_ALIAS)]
 
 
+def get_public_schema() -> str:
+    return getattr(settings, "PUBLIC_SCHEMA_NAME", "public")
+
+
 def is_public(schema: str) -> bool:
-    return schema == getattr(settings, "PUBLIC_SCHEMA_NAME", "public")
+    return schema == get_public_schema()
+
+
+def build_lost_tenant() -> Any:
+    """Return a placeholder for code that is cut off from its tenant. It may use only the shared tables."""
+    from django_tenants.postgresql_backend.base import FakeTenant
+
+    tenant = FakeTenant(get_public_schema())
+    tenant.durable_is_lost = True
+    return tenant
+
+
+def is_lost(tenant: Any) -> bool:
+    return "durable_is_lost" in vars(tenant)  # hasattr() would load a lazy instance.
 
 
 def load_tenant(schema: str) -> Any:
@@ -45,11 +68,11 @@ def load_tenant(schema: str) -> Any:
     If there is none, or if an event loop forbids the query, return a placeholder with only the schema's name.
     """
     from django_tenants.postgresql_backend.base import FakeTenant
-    from django_tenants.utils import get_public_schema_name, get_tenant_model, schema_context
+    from django_tenants.utils import get_tenant_model, schema_context
 
     if compat.get_running_loop() is not None:
         return FakeTenant(schema)
-    with schema_context(get_public_schema_name()):
+    with schema_context(get_public_schema()):
         rows = get_tenant_model()._base_manager.using(get_tenant_connection().alias)
         tenant = rows.filter(schema_name=schema).first()
     expire_set_up()  # The receivers of `connection_created` may depend on the tenant.
@@ -64,7 +87,7 @@ def check_schema(schema: str) -> None:
 
 @contextmanager
 def guard_queries(connection: Any) -> Iterator[None]:
-    """Within the block, raise TenantNotFound for queries of a tenant whose schema has been dropped."""
+    """Within the block, refuse the queries of a tenant that is lost, or whose schema has been dropped."""
     wrappers = compat.get_execute_wrappers(connection)
     if _execute_in_schema in wrappers:
         yield
@@ -81,6 +104,8 @@ def _execute_in_schema(execute: Callable[..., Any], query: Any, params: Any, man
     connection = context["connection"]
     schema = connection.schema_name
     text = as_string(query, connection.connection)
+    if is_lost(connection.tenant) and _names_tenant_table(text):
+        raise DurableError(TENANT_LOST)
     if is_public(schema) or not _names_tenant_table(text):
         return execute(query, params, many, context)
 
@@ -117,19 +142,7 @@ def _names_tenant_table(query: str) -> bool:
     return any((quoted or plain.lower()) in tables for quoted, plain in IDENTIFIER.findall(query))
 
 
-def is_tenant_app(label: str) -> bool:
-    """Return whether the tenants' schemas have their own tables for the app with this label."""
-    from django_tenants.routers import TenantSyncRouter
-    from django_tenants.utils import get_public_schema_name, get_tenant_types
-
-    names = list(getattr(settings, "TENANT_APPS", ()))
-    for tenant_type, options in get_tenant_types().items():
-        if tenant_type != get_public_schema_name():
-            names += options["APPS"]
-    return bool(TenantSyncRouter().app_in_list(label, names))
-
-
 @cache
 def _get_tenant_tables() -> frozenset[str]:
     models = apps.get_models(include_auto_created=True)
-    return frozenset(each._meta.db_table.strip('"') for each in models if is_tenant_app(each._meta.app_label))
+    return frozenset(each._meta.db_table.strip('"') for each in models if is_tenant_table(each))

@@ -9,18 +9,19 @@ from django.utils import translation
 
 from django_durable.core.validators import check_optional_duration
 from django_durable.database import routing
-from django_durable.health.survey import Problem, Severity, Survey
+from django_durable.health.survey import MAX_AGE, Problem, Severity, Survey
 
 
 def problems(
-    max_age: timedelta | float | None = None, app_version: str | None = None, *, deep: bool = False
+    max_age: timedelta | float | None = MAX_AGE, app_version: str | None = None, *, deep: bool = False
 ) -> list[str]:
     """Return a message for each problem that stops work, such as a queue with no worker.
 
     If there are several databases, all of them are checked, and each message names its database.
 
     Args:
-        max_age: Also report runs, timeouts and schedules that are overdue by more than this.
+        max_age: Report runs, timeouts and schedules that are overdue by more than this. The default is 15
+            minutes, and `None` means no limit.
         app_version: Also report workers of any other version, to see whether a deploy has finished.
         deep: Also report single runs that need attention, and scan entire tables for inconsistent data. This
             is safe beside busy workers.

@@ -229,11 +229,18 @@ def _get_target(field: Field[Any, Any]) -> Field[Any, Any]:
     return _get_target(field.target_field) if isinstance(field, ForeignKey) else field
 
 
-def _get_tenant(model: type[Model], alias: str) -> str:
-    """Return "<active schema>/" if the model is in django-tenants' TENANT_APPS, otherwise ""."""
+def is_tenant_table(model: type[Model]) -> bool:
+    """Return whether the schemas of django-tenants have their own tables for this model."""
+    listed = list(getattr(settings, "TENANT_APPS", ()))
+    for tenant_type, options in getattr(settings, "TENANT_TYPES", {}).items():
+        if tenant_type != getattr(settings, "PUBLIC_SCHEMA_NAME", "public"):
+            listed += options["APPS"]
     config = model._meta.app_config
     names = {config.name, f"{type(config).__module__}.{type(config).__name__}"} if config else set()
-    if names.isdisjoint(getattr(settings, "TENANT_APPS", ())):
-        return ""
-    schema = getattr(connections[alias], "schema_name", None)
+    return not names.isdisjoint(listed)
+
+
+def _get_tenant(model: type[Model], alias: str) -> str:
+    """Return "<active schema>/" if each tenant has its own table for the model, otherwise ""."""
+    schema = is_tenant_table(model) and getattr(connections[alias], "schema_name", None)
     return f"{schema}/" if schema else ""

@@ -26,6 +26,7 @@ from django_durable.core.header_keys import (
 )
 from django_durable.core.record_names import GET_EVENT, LOG_STREAM, RESULT
 from django_durable.core.states import ACTIVE, PARKED, Status
+from django_durable.database import tenants
 from django_durable.database.statements import aware
 from django_durable.exceptions import MalformedPayload, WorkflowNotFound
 from django_durable.models import StepOutput, StreamEntry, Undo, WorkflowStatus
@@ -35,6 +36,7 @@ from django_durable.payloads import serializer
 from django_durable.payloads.model_references import collect_references
 from django_durable.payloads.row_keys import build_key, build_row_keys, expand_row_keys, parse_row_key
 from django_durable.runs import commands
+from django_durable.runs.caller_context import build_tenant_filter
 from django_durable.runs.conversion import iter_payload_tables
 from django_durable.runs.headers import read_row_keys
 from django_durable.runs.marks import build_publisher_mark
@@ -297,6 +299,11 @@ def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
     followed = (unfinished | undoing).values(run=KT(f"headers__{FOLLOWS_HEADER}"))
     payloads = chain(_iter_payloads(unfinished.values("pk"), using), _iter_payloads(followed, using))
     holding = [payload for payload in payloads if _may_hold(payload.text, payload.tag, keys)]
+    if schema := tenants.get_schema():
+        # In another tenant's run, the same model and primary key mean the same row only in a shared table.
+        own = runs.filter(build_tenant_filter()).only("pk").in_bulk({each.run for each in holding})
+        shared = {key for key in keys if schema not in key.partition(":")[0].split("/")}
+        holding = [each for each in holding if each.run in own or _may_hold(each.text, each.tag, shared)]
     return {each.run for each in holding}, {each.run for each in holding if each.is_for_undo}
 
 

@@ -13,8 +13,7 @@ TENANT_MODEL, TENANT_DOMAIN_MODEL = "app.Client", "app.Domain"
 TENANT_LIMIT_SET_CALLS = "LIMIT_SET_CALLS" in os.environ
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 SHARED_APPS = INSTALLED_APPS  # With a table in the public schema too, a query in the wrong one succeeds.
-HOOK = os.environ.get("HOOK", "django_durable.tenants.TenantContext")
-DURABLE = {"CONTEXT": [HOOK, "app.workflows.Counter"]}
+DURABLE = {"CONTEXT": [*os.environ.get("HOOK", "").split(), "app.workflows.Counter"]}
 """
 MODELS = """
 from django.db import models

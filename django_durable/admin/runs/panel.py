@@ -13,12 +13,13 @@ from django.db.models import Model
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 
-from django_durable.admin.base import find_database_problem, may
+from django_durable.admin.base import find_database_problem, is_public_site
 from django_durable.admin.display import Links, explain, moment, render_link, run_chip, short
 from django_durable.database import routing
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.row_keys import build_row_keys, expand_row_keys, list_prefixes, parse_row_key
+from django_durable.runs.caller_context import build_tenant_filter
 
 MAX_SHOWN = 20  # runs in a panel, and rows on the page of a run
 
@@ -26,7 +27,8 @@ MAX_SHOWN = 20  # runs in a panel, and rows on the page of a run
 class RunsPanel:
     """A mixin for a project's ModelAdmin that lists the latest runs about an object on its change page.
 
-    Only users who may view runs see the list.
+    Only users who may view runs see the list. On a tenant's site, it has no links, and no runs of other
+    tenants.
     """
 
     admin_site: AdminSite
@@ -48,9 +50,9 @@ class RunsPanel:
 
 
 def _may_view_runs(site: AdminSite, request: HttpRequest) -> bool:
-    if site.is_registered(WorkflowStatus):
+    if site.is_registered(WorkflowStatus) and is_public_site():
         return site.get_model_admin(WorkflowStatus).has_view_permission(request)
-    return may(request, "view_workflowstatus")
+    return bool(request.user.has_perm("durable.view_workflowstatus"))
 
 
 def _build_panel(site: AdminSite, request: HttpRequest, keys: Sequence[str], using: str) -> dict[str, Any]:
@@ -60,14 +62,13 @@ def _build_panel(site: AdminSite, request: HttpRequest, keys: Sequence[str], usi
     """
     if problem := find_database_problem():
         return {"problem": problem}
-    links = Links(site.name) if site.is_registered(WorkflowStatus) else None
+    run_admin = site.get_model_admin(WorkflowStatus) if site.is_registered(WorkflowStatus) else None
+    links = Links(site.name) if run_admin and is_public_site() else None
     with routing.DatabaseScope(using, pinned=True):
         # A project's own admin for runs may hide some of them.
-        visible = (
-            site.get_model_admin(WorkflowStatus).get_queryset(request) if links else WorkflowStatus.objects
-        )
-        found = visible.using(using).filter(is_about(keys)).defer("input", "output", "error")
-        runs = list(found.order_by("-created_at", "-id")[:MAX_SHOWN])
+        visible = run_admin.get_queryset(request) if run_admin else WorkflowStatus.objects
+        found = visible.using(using).filter(is_about(keys), build_tenant_filter())
+        runs = list(found.defer("input", "output", "error").order_by("-created_at", "-id")[:MAX_SHOWN])
         reasons = explain(runs, using)
         return {
             "database": routing.pinned(),

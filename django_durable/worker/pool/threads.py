@@ -27,6 +27,7 @@ from django_durable.database.reuse import (
     IDLE_CHECK_INTERVAL,
     close_idle_connections,
     close_spare_connections,
+    hand_over_connections,
     has_open_connections,
     refresh_connections,
 )
@@ -52,8 +53,9 @@ logger = logging.getLogger("django_durable.worker")
 class ThreadPool(Generic[T]):
     """A pool of up to `size` threads, started on demand, that call `handle(item)` for each queued item.
 
-    It differs from `ThreadPoolExecutor` in two ways. Idle threads close their database connections, and a
-    thread that has left its `ThreadSlot` doesn't count toward `size`.
+    It differs from `ThreadPoolExecutor` in three ways. Idle threads close their database connections, a
+    thread that has left its `ThreadSlot` doesn't count toward `size`, and a thread on which the project's
+    code has ended halfway is replaced.
     """
 
     def __init__(
@@ -177,27 +179,40 @@ class ThreadPool(Generic[T]):
                 self._is_one_waking = True
                 self._sleeping.pop().set()
             elif self._count_free_slots() > 0:
-                self._start_thread()
+                self._start_thread(f"durable-{self.name}-{len(self._threads) + 1}")
 
-    def _start_thread(self) -> None:
+    def _start_thread(self, name: str, take_over: Callable[[], None] = lambda: None) -> bool:
         self._is_one_waking = True
-        name = f"durable-{self.name}-{len(self._threads) + 1}"
-        thread = threading.Thread(target=self._work, name=name, daemon=self.daemon)
+        thread = threading.Thread(target=self._work, args=[take_over], name=name, daemon=self.daemon)
         try:
             thread.start()
         except RuntimeError as error:  # The OS is out of threads. The existing ones keep working.
             self._is_one_waking = False
             extra = {"event": "no_thread", "threads": len(self._threads)}
             logger.error("Could not start the thread %s: %s", name, error, extra=extra)
-        else:
-            self._threads.append(thread)
+            return False
+        self._threads.append(thread)
+        return True
 
-    def _work(self) -> None:
+    def _replace_thread(self) -> bool:
+        """Give this thread's slot and database connections to a new thread. Return whether one started."""
+        thread = threading.current_thread()
+        with self._lock:
+            self._threads.remove(thread)
+            is_replaced = self._is_open and self._start_thread(thread.name, hand_over_connections())
+            if not is_replaced:
+                self._threads.append(thread)
+        return is_replaced
+
+    def _work(self, take_over: Callable[[], None]) -> None:
         woken = threading.Event()
+        is_replaced = False
         try:
+            take_over()
             hosting.adopt_thread()
             locks.set_slot_factory(partial(ThreadSlot, self))
             self._handle_items(woken)
+            is_replaced = hosting.needs_new_thread() and self._replace_thread()
         except (Exception, SystemExit):  # A thread has no caller that could handle the error.
             name = threading.current_thread().name
             logger.critical(
@@ -205,10 +220,11 @@ class ThreadPool(Generic[T]):
             )
             time.sleep(IDLE_CHECK_INTERVAL)  # Its replacement may die in the same way.
         finally:
-            try:
-                hosting.release_thread()
-            finally:
-                self._leave(woken)
+            if not is_replaced:
+                try:
+                    hosting.release_thread()
+                finally:
+                    self._leave(woken)
 
     def _leave(self, woken: threading.Event) -> None:
         """Remove this thread from the pool, so that another can take its slot."""
@@ -222,12 +238,13 @@ class ThreadPool(Generic[T]):
     def _handle_items(self, woken: threading.Event) -> None:
         """On a pool thread, call `handle` with each queued item, and sleep while there are none.
 
-        Return when the pool is closed, or to make room for a thread that is rejoining the pool after a wait.
+        Return when the pool is closed, when the thread has to be replaced, or to make room for a thread that
+        is rejoining the pool after a wait.
         """
         while True:
             self._is_one_waking = False
             while True:
-                if self._is_crowded():
+                if self._is_crowded() or hosting.needs_new_thread():
                     return
                 item = self._take()
                 if item is None:
@@ -384,6 +401,7 @@ class SerialExecutor(Executor):
                     raise TransactionLeftOpen(connection.alias)
         except BaseException as error:
             hosting.hide_left_loop()
+            hosting.note_unfinished_code()
             retry.remember_outage(error, self._using)
             hosting.clean_up(self._owner)
             future.set_exception(error)

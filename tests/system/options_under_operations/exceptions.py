@@ -134,14 +134,6 @@ EXCEPTIONS = [
     ),
     Cells(
         DROPPED,
-        "run_now backfill",
-        "tenant",
-        "`run_now()` and `backfill()`",
-        "These runs get the caller's tenant. Call the functions from the public schema.",
-        label="the rule that scheduled runs have no tenant or other context",
-    ),
-    Cells(
-        DROPPED,
         "join",
         CONTEXT,
         "A duplicate call that returns the existing run",

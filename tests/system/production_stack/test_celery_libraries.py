@@ -150,10 +150,14 @@ def test_the_celery_once_library_works_with_on_commit_as_the_system_check_advise
     assert not list((shop.folder / "locks").iterdir())
 
 
-def test_django_cachalot_triggers_a_check_message_until_the_package_apps_are_excluded(shop):
+def test_django_cachalot_fails_the_checks_until_the_package_apps_are_excluded(shop):
     remedy = "['durable', 'durable_celery']"
     shop.write("settings.py", 'INSTALLED_APPS += ["cachalot"]')
-    assert remedy in shop.manage("check")
+    check = shop.start("-m", "django", "check")
+    assert check.wait() == 1
+    assert remedy in check.output
+    shop.write("settings.py", 'CACHALOT_DATABASES = [] if "NOT_CACHED" in os.environ else "supported_only"')
+    assert "durable.E009" not in shop.manage("check", NOT_CACHED="1")
     shop.write("settings.py", f"CACHALOT_UNCACHABLE_APPS = {remedy}")
     assert "no issues" in shop.manage("check")
 

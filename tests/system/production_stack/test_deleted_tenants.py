@@ -136,7 +136,7 @@ def shop(tmp_path_factory):
         closing(Project(folder, postgres.create(migrated=False).url())) as project,
     ):
         project.write("settings.py", SETTINGS)
-        project.write("settings.py", 'DURABLE = {"CONTEXT": [HOOK]}\nCELERY_WORKER_CONCURRENCY = 2')
+        project.write("settings.py", "DURABLE = {}\nCELERY_WORKER_CONCURRENCY = 2")
         add_celery(project)
         project.write("shop/__init__.py", "")
         project.write("shop/models.py", NOTES)

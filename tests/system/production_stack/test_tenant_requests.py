@@ -14,7 +14,7 @@ from tests.system.production_stack.servers import Postgres
 
 MORE_SETTINGS = """
 ALLOWED_HOSTS = ["*"]
-DURABLE = {"CONTEXT": [HOOK, "app.workflows.Plan"]}
+DURABLE = {"CONTEXT": ["django_durable.tenants.TenantContext", "app.workflows.Plan"]}
 MIDDLEWARE = ["django_tenants.middleware.main.TenantMainMiddleware"]
 ROOT_URLCONF = "app.urls"
 MULTITENANT_TEMPLATE_DIRS = ["templates/%s"]
@@ -25,8 +25,6 @@ CELERY_WORKER_POOL = os.environ.get("POOL", "prefork")
 DATABASES["default"]["CONN_MAX_AGE"] = int(os.environ.get("MAX_AGE", 0))
 if "SHARED_CONNECTIONS" in os.environ:
     DATABASES["default"]["OPTIONS"] = {"pool": {"max_size": 20}}
-if "OWN_CONTENT_TYPES" in os.environ:
-    TENANT_APPS = [*TENANT_APPS, "django.contrib.contenttypes"]
 """
 MODELS = """
 import functools, threading
@@ -374,8 +372,3 @@ with schema_context("blue"):
 report([read.AsyncResult(each.result(timeout=0)).get(timeout=1) for each in runs])
 """
     assert run(shop, source) == ["red", "public"]
-
-
-def test_a_check_warns_only_if_each_tenant_has_its_own_content_types(shop):
-    assert "durable.W010" in shop.manage("run_queues", "--burst", OWN_CONTENT_TYPES="1")
-    assert "durable.W010" not in shop.manage("check")

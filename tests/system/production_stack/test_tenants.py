@@ -193,15 +193,6 @@ async def async_switch():
     await switch.acall()
 
 @workflow
-def reads(keeps_tenant):
-    count_twice(keeps_tenant)
-
-@step
-def count_twice(keeps_tenant):
-    for _ in range(2):
-        async_to_sync(Note.objects.acount)() if keeps_tenant else asyncio.run(Note.objects.acount())
-
-@workflow
 def backend():
     plain()
     return connection.connection.info.backend_pid
@@ -295,17 +286,6 @@ with schema_context({first!r}):
 report(run.result(timeout=0))
 """
     assert run(shop, source) == [first, first, first, second]
-
-
-def test_a_run_that_loses_its_tenant_under_asyncio_run_gets_one_warning(shop):
-    source = """
-for schema, keeps_tenant in [("red", False), ("blue", True), ("public", False)]:
-    with schema_context(schema):
-        reads.using(id=f"reads-{schema}").enqueue(keeps_tenant)
-worker()
-"""
-    (warning,) = [line for line in shop.python(PRELUDE + source).splitlines() if "async_to_sync()" in line]
-    assert "reads-red" in warning
 
 
 def test_deleting_a_row_cancels_only_the_runs_of_its_tenant(shop):
@@ -408,24 +388,25 @@ report(run.result(timeout=0))
     assert run(shop, source) == "public"
 
 
-def test_a_run_keeps_its_schema_after_a_switch_from_a_custom_to_the_built_in_tenant_hook(shop):
+def test_a_run_of_an_earlier_release_keeps_its_schema_after_a_custom_tenant_hook_is_removed(shop):
     source = """
-with schema_context("red"):
-    report(sync_child.enqueue().id)
+from django_durable.models import WorkflowStatus
+run_id = sync_child.enqueue().id
+WorkflowStatus.objects.filter(pk=run_id).update(headers={"shop.context.Tenant": "red"})
+report(run_id)
 """
-    run_id = run(shop, source, HOOK="shop.context.Tenant")
+    run_id = run(shop, source)
 
     assert run(shop, f"drain(); report(retrieve({run_id!r}).result(timeout=0))") == "red"
 
 
-def test_a_custom_tenant_hook_can_restore_a_schema_stored_by_the_built_in_hook(shop):
+def test_a_custom_tenant_hook_works_beside_the_built_in_one(shop):
     source = """
 with schema_context("red"):
-    report(sync_child.enqueue().id)
+    run = sync_child.enqueue()
+drain()
+report(run.result(timeout=0))
 """
-    run_id = run(shop, source)
-
-    source = f"drain(); report(retrieve({run_id!r}).result(timeout=0))"
     assert run(shop, source, HOOK="shop.context.Tenant") == "red"
 
 

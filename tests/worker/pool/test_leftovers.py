@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import asyncio
 import threading
+import time
+from contextlib import suppress
 from functools import cache
 
 import pytest
 from asgiref.sync import sync_to_async
 from django.db import connection
 
-from django_durable import step, workflow
+from django_durable import control, recv, step, workflow
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.pool import threads
 from tests.support.waiting import LONGEST, until
@@ -127,6 +129,79 @@ def test_queries_made_through_asyncio_run_share_a_connection_and_survive_its_los
     start_worker()
     for _ in range(2):
         assert report.enqueue().result(timeout=LONGEST) == [ask("SHOW work_mem"), "71MB", "71MB"]
+
+
+@pytest.fixture
+def current():
+    return threading.local()
+
+
+@pytest.fixture
+def look(current):
+    """Return a step that reports its thread's store and connection."""
+    return step(name="look")(lambda: [getattr(current, "store", None), ask("SELECT pg_backend_pid()")])
+
+
+@pytest.mark.parametrize("ending", ["suspension", "failure", "failed step", "cancel", "timeout"])
+def test_a_run_that_ends_halfway_leaves_its_connection_but_no_thread_local_to_the_next(
+    start_worker, current, look, ending
+):
+    has_begun = threading.Event()
+
+    def end_halfway():
+        current.store = "acme"
+        has_begun.set()
+        if ending == "suspension":
+            recv()
+        while ending in ("cancel", "timeout"):
+            step(name="pause")(lambda: time.sleep(0.05))()
+        raise ValueError
+
+    def survive_step():
+        with suppress(ValueError):
+            step(end_halfway)()
+
+    halfway = workflow(name="halfway")(survive_step if ending == "failed step" else end_halfway)
+    probe = workflow(name="probe")(lambda: look())
+    start_worker()
+    before = probe.enqueue().result(timeout=LONGEST)
+    run = halfway.using(timeout=0.5 if ending == "timeout" else LONGEST).enqueue()
+    assert has_begun.wait(LONGEST)
+    if ending == "cancel":
+        control.cancel(run)
+    assert probe.enqueue().result(timeout=LONGEST) == before
+
+
+@pytest.mark.parametrize("is_step", [False, True])
+def test_a_blocking_call_that_fails_in_an_async_run_leaves_no_thread_local(
+    start_worker, current, look, monkeypatch, is_step
+):
+    monkeypatch.setattr("django_durable.worker.pool.event_loop.DATABASE_THREADS", 1)
+
+    def fail():
+        current.store = "acme"
+        raise ValueError
+
+    @workflow
+    async def compare():
+        before = await look.acall()
+        with suppress(ValueError):
+            await (step(fail).acall() if is_step else sync_to_async(fail)())
+        return [before, await look.acall()]
+
+    start_worker()
+    before, after = compare.enqueue().result(timeout=LONGEST)
+    assert after == before
+
+
+def test_a_thread_local_lasts_from_one_successful_run_to_the_next(start_worker, current):
+    @workflow
+    def count():
+        current.count = getattr(current, "count", 0) + 1
+        return current.count
+
+    start_worker()
+    assert [count.enqueue().result(timeout=LONGEST) for _ in range(3)] == [1, 2, 3]
 
 
 def test_a_thread_that_dies_while_it_is_idle_is_replaced(start_worker, monkeypatch, caplog):
