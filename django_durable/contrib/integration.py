@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from django_durable.compat import call_despite_loop, get_running_loop
 from django_durable.conf import settings
+from django_durable.core import formats
 from django_durable.core.adapters import Dependents, PlainCall, adapters
+from django_durable.core.header_keys import BEGUN_BY_HEADER, FORMAT_HEADER, MARK_FORMAT_HEADER
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.retry import Backoff
 from django_durable.database import clock
@@ -52,7 +54,7 @@ from django_durable.workflows.processes.process import (
 from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.runtime.hooks import is_draining
 from django_durable.workflows.runtime.hosting import call_on_thread, call_package_code
-from django_durable.workflows.steps.at_most_once import has_begun, mark_as_begun
+from django_durable.workflows.steps.at_most_once import build_mark, has_begun, mark_as_begun
 from django_durable.workflows.steps.self_recording import (
     RETRIED_ERROR,
     OwnCheckpoint,

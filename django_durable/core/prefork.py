@@ -19,9 +19,6 @@ class Recycling(NamedTuple):
 class Prefork(NamedTuple):
     """The settings for running another library's tasks in reused processes, like Celery's prefork pool."""
 
-    # Says whether a workflow name belongs to such a task. These have no checkpoints, so a worker that is
-    # stopping waits for them, unless it was given a shutdown timeout.
-    is_task: Callable[[str], bool]
     concurrency: int | None = None  # the default number of slots, for all processes of the command together
     recycling: Recycling = Recycling()
 

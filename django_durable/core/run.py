@@ -234,7 +234,7 @@ class Deferred:
     error: str | None = None
     cause: BaseException | None = field(default=None, compare=False, repr=False)  # for the log
     is_short_sleep: bool = False  # A worker in burst mode waits for such a run instead of exiting.
-    may_begin_again: bool = False  # whether to remove the mark of a Django task with at_most_once=True
+    may_begin_again: bool = False  # whether to remove the mark of a task that must not be repeated
 
     @property
     def is_unstarted(self) -> bool:

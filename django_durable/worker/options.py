@@ -14,6 +14,7 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.conf import settings
+from django_durable.core.adapters import adapters
 from django_durable.core.durations import in_seconds, read
 from django_durable.core.prefork import Prefork
 from django_durable.core.validators import check_identifier
@@ -54,7 +55,7 @@ class WorkerOptions:
     heartbeat_file: Path | None = None
     core: int | None = None
     prefork: Prefork | None = None
-    waits_for_tasks: bool = False  # whether the tasks of `prefork` are exempt from the shutdown timeout
+    waits_for_tasks: bool = False  # whether the tasks of an adapter are exempt from the shutdown timeout
 
 
 def get_cores() -> list[int]:
@@ -191,7 +192,7 @@ def build_options(given: Mapping[str, Any], prefork: Prefork | None = None) -> W
         slots=given["slots"] or (prefork.concurrency if prefork else None) or SLOTS,
         shutdown_timeout=SHUTDOWN_TIMEOUT if given["shutdown_timeout"] is None else given["shutdown_timeout"],
         prefork=prefork,
-        waits_for_tasks=prefork is not None and given["shutdown_timeout"] is None,
+        waits_for_tasks=bool(adapters) and given["shutdown_timeout"] is None,
         poll_interval=given["poll_interval"] or settings().poll_interval,
         listens=settings().notify and not given["no_listen"],
         maintains=not given["no_maintenance"],

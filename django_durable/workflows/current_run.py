@@ -75,16 +75,15 @@ def insert_run(workflow: WorkflowWithOptions, /, **kwargs: Any) -> None:
     enqueue_one(name, workflow.options, encoded(name, ((), kwargs)))
 
 
-def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
+def is_repeated(error: BaseException) -> bool:
     """Return whether raising `error` would repeat the current step without counting as a failed attempt.
 
-    That applies to errors caused by a deploy and, unless `after_outage` is False, by an outage.
+    That applies to errors caused by a deploy or an outage.
     """
     context = get_run_context()
     remember_outage(error, context.using)  # A later blame() of this error must reach the same verdict.
     stopping = context.host.stopping if context.host.in_worker else None  # A task process can't see it.
-    fault = blame(error, context.run, context.using, stopping).fault
-    return after_outage if fault is Fault.INFRASTRUCTURE else fault is not Fault.CODE
+    return blame(error, context.run, context.using, stopping).fault is not Fault.CODE
 
 
 def release_if_locked_out(error: BaseException) -> None:

@@ -74,7 +74,7 @@ def run(given: argparse.Namespace) -> None:
     if given.benchmark == "ordinary":
         sizes = {"rounds": given.rounds, "scale": given.scale, "one_core": given.one_core}
     if given.benchmark == "celery":
-        sizes = {"round_trip": given.round_trip}
+        sizes = {"round_trip": given.round_trip, "rounds": given.rounds, "against": given.against}
     benchmark.run(given.quick, tuple(given.only), **sizes).write(given.json)
 
 
@@ -98,13 +98,16 @@ def arguments() -> argparse.Namespace:
         action="append",
         default=[],
         metavar="BASELINE",
-        help="shapes only: compare with a commit, dbos or pgqueuer; can be repeated",
+        help="celery and shapes only: compare with a commit; shapes also takes several, dbos and pgqueuer",
     )
     parser.add_argument(
         "--scale", type=float, default=1.0, help="ordinary and shapes only: multiply the sizes of the loads"
     )
     parser.add_argument(
-        "--rounds", type=int, default=3, help="ordinary and shapes only: report the median of this many"
+        "--rounds",
+        type=int,
+        default=3,
+        help="celery, ordinary and shapes only: report the median of this many",
     )
     parser.add_argument(
         "--one-core", action="store_true", help="ordinary only: confine each worker to one core (Linux)"
@@ -121,8 +124,8 @@ def arguments() -> argparse.Namespace:
     given = parser.parse_intermixed_args()
     if given.scale <= 0 or given.rounds < 1:
         parser.error("--scale and --rounds must be positive")
-    if given.against and given.benchmark != "shapes":
-        parser.error("only shapes takes --against")
+    if given.benchmark != "shapes" and len(given.against) > (given.benchmark == "celery"):
+        parser.error("only celery and shapes take --against, and celery only once")
     if not 0 <= given.round_trip <= 1000:
         parser.error("--round-trip must be between 0 and 1000 milliseconds")
     if given.round_trip and given.benchmark not in ACCEPT_ROUND_TRIP:

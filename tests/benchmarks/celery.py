@@ -2,6 +2,7 @@
 
 For each load, both sides get a new database and a new worker. After a warm-up, they take turns for three
 rounds. Rates are medians. Memory and connections are the most that the worker used in those rounds.
+With `--against COMMIT`, the other side is the adapter of that commit.
 """
 
 from __future__ import annotations
@@ -16,16 +17,19 @@ import sys
 import tempfile
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
+from pathlib import Path
 from statistics import median
 
 from django.db import connection
 
 from tests.benchmarks.distance import delayed_port
 from tests.benchmarks.report import Report
+from tests.benchmarks.shapes import ROOT, get_baseline
 
 LOADS = {
     "query": "tasks/s",  # one ORM query
-    "limit": "tasks/s",  # the same, with a time limit for all tasks
+    "threads": "tasks/s",  # the same, in the pool of threads
+    "limit": "tasks/s",  # one query, with a time limit for all tasks
     "mail": "tasks/s",  # a query, a template and a mail, with that limit
     "cpu": "tasks/s",  # about 10 ms of Python
     "results": "tasks/s",  # a query, and a stored result
@@ -34,32 +38,45 @@ LOADS = {
     "delay": "calls/s",  # delay() from one thread
     "get": "calls/s",  # delay().get() on an idle worker
 }
+MEASURES = (
+    ("memory", "MB of PSS", max),
+    ("connections", "", max),
+    ("worker CPU", "µs per task", median),
+    ("database CPU", "µs per task", median),
+    ("commits", "per task", median),  # of transactions that have written
+)
 COUNT_CONNECTIONS = """
 SELECT count(*) FROM pg_stat_activity
 WHERE datname = %s AND backend_type = 'client backend' AND application_name <> 'client'
 """
 
 
-def run(quick: bool, only: Sequence[str], round_trip: float) -> Report:
+def run(quick: bool, only: Sequence[str], round_trip: float, rounds: int, against: Sequence[str]) -> Report:
     if unknown := set(only) - set(LOADS):
         raise SystemExit(f"There is no load {min(unknown)!r}. Choose from {', '.join(LOADS)}.")
     report = Report("celery")
+    (other,) = against or ["celery"]
     for load in only or LOADS:
-        sides = _compare(load, rounds=1 if quick else 3, seconds=0.3 if quick else 3, round_trip=round_trip)
-        measures = ("rate", LOADS[load], median), ("memory", "MB of PSS", max), ("connections", "", max)
-        for measure, unit, summarize in measures:
-            ours, celery = (summarize(each[measure] for each in side.rounds) for side in sides)
-            ratio = round(ours / celery, 2) if celery else ""
-            report.add(measure, ours, unit, load=load, ratio=ratio, celery=round(celery, 1))
+        sides = _compare(load, other, 1 if quick else rounds, 0.3 if quick else 3, round_trip)
+        for measure, unit, summarize in ("rate", LOADS[load], median), *MEASURES:
+            ours, theirs = (summarize(each[measure] for each in side.rounds) for side in sides)
+            ratio = round(ours / theirs, 2) if theirs else ""
+            report.add(measure, ours, unit, load=load, ratio=ratio, **{other: round(theirs, 2)})
     return report
 
 
-def _compare(load: str, rounds: int, seconds: float, round_trip: float) -> list[Side]:
+def _compare(load: str, other: str, rounds: int, seconds: float, round_trip: float) -> list[Side]:
     with ExitStack() as stack:
-        port = stack.enter_context(_running_redis())
-        if round_trip:  # Redis is as far away as PostgreSQL.
-            port = stack.enter_context(delayed_port("127.0.0.1", port, round_trip))
-        sides = [Side(stack, load, redis=""), Side(stack, load, redis=f"redis://127.0.0.1:{port}")]
+        sides = [Side(stack, load, "adapter")]
+        if other == "celery":
+            port = stack.enter_context(_running_redis())
+            if round_trip:  # Redis is as far away as PostgreSQL.
+                port = stack.enter_context(delayed_port("127.0.0.1", port, round_trip))
+            sides.append(Side(stack, load, "redis", redis=f"redis://127.0.0.1:{port}"))
+        else:
+            folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+            get_baseline(other, folder)
+            sides.append(Side(stack, load, "baseline", source=folder))
         for side in sides:
             side.run_round(seconds)  # the warm-up
         for number in range(rounds):
@@ -73,11 +90,12 @@ def _compare(load: str, rounds: int, seconds: float, round_trip: float) -> list[
 class Side:
     """A client process with its own database and worker. It uses the adapter unless `redis` is a URL."""
 
-    def __init__(self, stack: ExitStack, load: str, redis: str) -> None:
-        self.name = f"{load}_on_{'redis' if redis else 'adapter'}"
+    def __init__(self, stack: ExitStack, load: str, label: str, redis: str = "", source: Path = ROOT) -> None:
+        self.name = f"{load}_on_{label}"
         self.rounds: list[dict[str, float]] = []
         self.cursor = stack.enter_context(connection.cursor())
-        self.cursor.execute(f"CREATE DATABASE {self.name} TEMPLATE {connection.settings_dict['NAME']}")
+        template = connection.settings_dict["NAME"] if source == ROOT else "template1"
+        self.cursor.execute(f"CREATE DATABASE {self.name} TEMPLATE {template}")
         stack.callback(self.cursor.execute, f"DROP DATABASE {self.name} WITH (FORCE)")
         database = {key: connection.settings_dict[key] for key in ("ENGINE", "HOST", "PORT", "USER")}
         # Celery prefers variables such as CELERY_BROKER_URL to its settings.
@@ -89,11 +107,12 @@ class Side:
             "BENCH_REDIS": redis,
             "DJANGO_SETTINGS_MODULE": "tests.benchmarks.celery_project",
             "PGAPPNAME": "client",
+            "PYTHONPATH": str(ROOT),
         }
         command = [sys.executable, "-m", "tests.benchmarks.celery_client"]
         self.client = stack.enter_context(
             subprocess.Popen(
-                command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+                command, cwd=source, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
             )
         )
 

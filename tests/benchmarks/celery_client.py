@@ -18,6 +18,7 @@ import django
 import psutil
 from celery import chain, chord
 from django.core.management import call_command
+from django.db import connection
 
 from tests.benchmarks import celery_project as project
 from tests.benchmarks.celery_project import LINE_LENGTH, LOAD, LOG
@@ -28,6 +29,11 @@ PATIENCE = 90  # seconds
 WARM_UP_TASKS = 50
 TASK = {"mail": project.mail, "cpu": project.cpu}.get(LOAD, project.query)
 TASKS_PER_CALL = {"chain": 5, "chord": 21}.get(LOAD, 1)
+SESSIONS = """
+SELECT array_agg(pid), pg_snapshot_xmax(pg_current_snapshot())::text::bigint
+FROM pg_stat_activity
+WHERE datname = current_database() AND backend_type = 'client backend' AND application_name <> 'client'
+"""
 
 
 @contextmanager
@@ -81,6 +87,23 @@ def measure_megabytes(worker):
     return total / 2**20
 
 
+def read_counters(worker):
+    """Return the CPU time of the worker and of its database sessions in µs, and the server's commits."""
+    with connection.cursor() as cursor:
+        cursor.execute(SESSIONS)
+        sessions, commits = cursor.fetchone()
+    processes = [each.pid for each in (worker, *worker.children(recursive=True))]
+    return {"worker CPU": read_cpu(processes), "database CPU": read_cpu(sessions or ()), "commits": commits}
+
+
+def read_cpu(pids):
+    total = 0
+    for pid in pids:
+        with suppress(psutil.NoSuchProcess):
+            total += sum(psutil.Process(pid).cpu_times()[:2])
+    return total * 1e6
+
+
 def send(first):
     """Send the tasks of one call, which are numbered from `first`."""
     last = first + TASKS_PER_CALL - 1
@@ -103,21 +126,22 @@ def check_log(count):
 
 
 def time_round(worker, calls):
-    """Send and execute the tasks. Return the duration of the part that this load measures."""
+    """Send and execute the tasks. Return the duration of the measured part, and the counters before it."""
     if LOAD == "get":
-        began = time.monotonic()
+        before, began = read_counters(worker), time.monotonic()
         for first in calls:
             check_result(first, send(first))
-        return time.monotonic() - began
+        return time.monotonic() - began, before
     with blocked(worker):
         began = time.monotonic()
         results = {first: send(first) for first in calls}
-        released = time.monotonic()
+        sent = time.monotonic()
+        before, released = read_counters(worker), time.monotonic()
     wait_for_lines(worker, LOG, calls.stop)
     if project.app.conf.result_backend:
         for first, result in results.items():
             check_result(first, result)
-    return released - began if LOAD == "delay" else check_log(calls.stop) - released
+    return sent - began if LOAD == "delay" else check_log(calls.stop) - released, before
 
 
 def main():
@@ -134,11 +158,12 @@ def main():
             wanted = pace * seconds if pace else WARM_UP_TASKS
             count = max(round(wanted / TASKS_PER_CALL), 2) * TASKS_PER_CALL
             began = time.monotonic()
-            rate = count / time_round(worker, range(sent, sent + count, TASKS_PER_CALL))
+            duration, before = time_round(worker, range(sent, sent + count, TASKS_PER_CALL))
+            costs = {name: (value - before[name]) / count for name, value in read_counters(worker).items()}
             sent, pace = sent + count, count / (time.monotonic() - began)
             with blocked(worker):
                 memory = measure_megabytes(worker)
-            print(json.dumps({"rate": rate, "memory": memory}), flush=True)
+            print(json.dumps({"rate": count / duration, "memory": memory, **costs}), flush=True)
     check_log(sent)
 
 

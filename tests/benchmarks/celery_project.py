@@ -34,7 +34,7 @@ TEMPLATES = [
 ]
 TIME_ZONE = "UTC"
 
-CELERY_WORKER_POOL = "prefork"
+CELERY_WORKER_POOL = "threads" if LOAD == "threads" else "prefork"
 if REDIS:
     CELERY_BROKER_URL = REDIS
 else:

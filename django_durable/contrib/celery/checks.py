@@ -34,8 +34,6 @@ BACKEND = "django_durable.contrib.celery.results:Backend"
 # The receivers in these packages are known to be harmless if they aren't called.
 KNOWN_RECEIVERS = ("celery.", "django_durable.", "django_structlog.")
 
-Ignored = Iterator[tuple[str, str]]  # what is ignored, and a hint
-
 
 def check_celery(**_: Any) -> list[CheckMessage]:
     """Check the Celery app's settings and the tasks imported so far.
@@ -50,21 +48,21 @@ def check_celery(**_: Any) -> list[CheckMessage]:
     moved = project.get_moved_queues(app)
     if moved and not isinstance(moved, str) and isinstance(app, gradual.Celery):
         return list(_check_worker(app))
-    if not _is_partly_configured(app):
-        return []
     hint = (
         f"Set CELERY_BROKER_TRANSPORT = {project.TRANSPORT!r}, and import the app in your project's "
         "__init__.py. To move only the list CELERY_DURABLE_QUEUES, create the app with "
         "django_durable.contrib.celery.gradual.Celery."
     )
-    return [Warning(f"The Celery app {app.main!r} sends no tasks to PostgreSQL.", hint, id="durable.W030")]
+    message = f"The Celery app {app.main!r} sends no tasks to PostgreSQL."
+    if _asks_for_transport(app):
+        return [Error(message, hint, id="durable.E036")]
+    return [Warning(message, hint, id="durable.W030")] if issubclass(get_backend_class(app), Backend) else []
 
 
-def _is_partly_configured(app: Any) -> bool:
-    """Return whether any Celery or Django setting suggests that the project intends to use this adapter."""
+def _asks_for_transport(app: Any) -> bool:
+    """Return whether any Celery or Django setting says that tasks should be sent to PostgreSQL."""
     return bool(
         project.get_moved_queues(app)
-        or issubclass(get_backend_class(app), Backend)
         or project.is_own_transport(getattr(settings, "CELERY_BROKER_TRANSPORT", None))
         or getattr(settings, "CELERY_DURABLE_QUEUES", None)
     )
@@ -109,9 +107,7 @@ def _check_beat(app: Any) -> Iterator[CheckMessage]:
         return
     if apps.is_installed("django_celery_beat"):
         hint = "Set CELERY_BEAT_SCHEDULER and keep `celery beat` running, or silence this if they are empty."
-        yield Warning(
-            "`run_queues` doesn't start the tasks in django-celery-beat's tables.", hint, id="durable.W031"
-        )
+        yield Error("Nothing would start the tasks in django-celery-beat's tables.", hint, id="durable.E034")
     for name, entry in app.conf.beat_schedule.items():
         if beat.get_times(entry) is None:
             hint = (
@@ -136,29 +132,34 @@ def _check_worker(app: Any) -> Iterator[CheckMessage]:
         *_find_ignored_commands(),
         *_find_ignored_options(tasks),
     ]
-    for what, hint in dict(ignored).items():
-        yield Warning(f"`run_queues` ignores {what}.", hint, id="durable.W032")
+    yield from {each.msg: each for each in ignored}.values()
     yield from _check_backend(app)
     yield from _check_retention(app)
     yield from _check_locks(tasks)
 
 
-def _find_ignored_apps(app: Any) -> Ignored:
+def _report_ignored(what: str, hint: str, *, is_error: bool = False) -> CheckMessage:
+    if is_error:
+        return Error(f"`run_queues` would ignore {what}.", hint, id="durable.E033")
+    return Warning(f"`run_queues` ignores {what}.", hint, id="durable.W032")
+
+
+def _find_ignored_apps(app: Any) -> Iterator[CheckMessage]:
     for other in project.list_apps():
         if other is not app and other.set_as_current and project.uses_adapter(other):
             hint = f"Tasks run in the app {app.main!r}. Create other apps with set_as_current=False."
-            yield f"the Celery app {other.main!r}", hint
+            yield _report_ignored(f"the Celery app {other.main!r}", hint)
 
 
-def _find_ignored_settings(app: Any) -> Ignored:
+def _find_ignored_settings(app: Any) -> Iterator[CheckMessage]:
     for name, entry in support.SETTINGS.items():
         if name == "task_protocol":  # E030
             continue
         if project.is_set(app, name) and entry.reports(app.conf[name], DEFAULTS.get(name)):
-            yield f"Celery's setting {name}", entry.hint
+            yield _report_ignored(f"Celery's setting {name}", entry.hint, is_error=entry.is_error)
 
 
-def _find_ignored_pool_settings(app: Any) -> Ignored:
+def _find_ignored_pool_settings(app: Any) -> Iterator[CheckMessage]:
     names = list(support.PREFORK_SETTINGS)
     if not integration.can_fork():
         names += ["task_time_limit", "task_soft_time_limit"]
@@ -168,10 +169,10 @@ def _find_ignored_pool_settings(app: Any) -> Ignored:
         hint = "Set CELERY_WORKER_POOL = 'prefork', or use --slots, --max-tasks and --max-memory."
     else:
         return
-    yield from ((f"Celery's setting {name}", hint) for name in names if app.conf[name])
+    yield from (_report_ignored(f"Celery's setting {name}", hint) for name in names if app.conf[name])
 
 
-def _find_ignored_queue_arguments(app: Any) -> Ignored:
+def _find_ignored_queue_arguments(app: Any) -> Iterator[CheckMessage]:
     options = ("expires", "message_ttl", "max_length", "max_length_bytes", "max_priority")
     queues = app.conf.task_queues or ()
     if isinstance(queues, Mapping):
@@ -184,39 +185,38 @@ def _find_ignored_queue_arguments(app: Any) -> Ignored:
         if project.has_transport(app) or name in project.get_moved_queues(app):
             given = {option: getattr(queue, option) for option in options}
             for argument in to_rabbitmq_queue_arguments(queue.queue_arguments or {}, **given):
-                if argument in support.QUEUE_ARGUMENTS:
-                    yield (
-                        f"the argument {argument} of the queue {name!r}",
-                        support.QUEUE_ARGUMENTS[argument].hint,
-                    )
+                if entry := support.QUEUE_ARGUMENTS.get(argument):
+                    what = f"the argument {argument} of the queue {name!r}"
+                    yield _report_ignored(what, entry.hint, is_error=entry.is_error)
 
 
-def _find_ignored_receivers(app: Any) -> Ignored:
+def _find_ignored_receivers(app: Any) -> Iterator[CheckMessage]:
     for name, entry in support.SIGNALS.items():
         is_sent = entry.level != "reported" or (name == "beat_init" and not beat.replaces_beat(app))
         for receiver in () if is_sent else list_receivers(getattr(signals, name)):
             if not (module := getattr(receiver, "__module__", "")).startswith(KNOWN_RECEIVERS):
-                yield f"the receiver of Celery's signal {name} in {module}", entry.hint
+                yield _report_ignored(f"the receiver of Celery's signal {name} in {module}", entry.hint)
 
 
-def _find_ignored_bootsteps(app: Any) -> Ignored:
+def _find_ignored_bootsteps(app: Any) -> Iterator[CheckMessage]:
     for name in project.get_bootsteps(app):
         if name not in support.BOOTSTEPS and not name.startswith("django_durable."):
-            yield f"{name}, one of the app's bootsteps", support.ON_START
+            yield _report_ignored(f"{name}, one of the app's bootsteps", support.ON_START)
 
 
-def _find_ignored_commands() -> Ignored:
+def _find_ignored_commands() -> Iterator[CheckMessage]:
     for name in Panel.meta:
         module = getattr(Panel.data[name], "__module__", "")
         if not module.startswith("celery."):
-            yield f"the remote command {name} in {module}", support.OWN_COMMAND
+            yield _report_ignored(f"the remote command {name} in {module}", support.OWN_COMMAND)
 
 
-def _find_ignored_options(tasks: list[Any]) -> Ignored:
+def _find_ignored_options(tasks: list[Any]) -> Iterator[CheckMessage]:
     for task in tasks:
         for name, value in _get_own_options(task).items():
             if (entry := support.TASK_OPTIONS.get(name)) and entry.reports(value, getattr(Task, name, None)):
-                yield f"the option {name} of the task {task.name}", entry.hint
+                what = f"the option {name} of the task {task.name}"
+                yield _report_ignored(what, entry.hint, is_error=entry.is_error)
 
 
 def _get_own_options(task: Any) -> dict[str, Any]:
@@ -238,15 +238,14 @@ def _check_backend(app: Any) -> Iterator[CheckMessage]:
     backend = get_backend_class(app)
     if issubclass(backend, Backend | DisabledBackend):
         return
-    if issubclass(backend, RPCBackend):
-        effect = "It needs a broker, so results can't be stored."
-    else:
-        effect = (
-            "With it, a chord may never send its body if a member is repeated after a crash or retried by an "
-            "operator, and get() inside atomic() waits until its timeout."
-        )
+    source = _describe_source("result_backend")
+    if issubclass(backend, RPCBackend) and project.has_transport(app):
+        message = f"{source} selects the backend rpc://. It needs a broker, so every task would fail."
+        yield Error(message, f"Use {BACKEND!r}.", id="durable.E030")
+        return
     yield Warning(
-        f"{_describe_source('result_backend')} selects another result backend. {effect}",
+        f"{source} selects another result backend. With it, a chord may never send its body if a member is "
+        "repeated after a crash or retried by an operator, and get() inside atomic() waits until its timeout.",
         f"Use {BACKEND!r}. If your application reads the other backend's rows, keep it and silence this.",
         id="durable.W033",
     )
@@ -274,10 +273,10 @@ def _check_locks(tasks: list[Any]) -> Iterator[CheckMessage]:
     for task in tasks:
         packages = {base.__module__.partition(".")[0] for base in task.__class__.__mro__}
         for package in packages.intersection(support.LOCKING_PACKAGES):
-            yield Warning(
+            yield Error(
                 f"{package} locks the task {task.name} outside the database. A rollback discards the task "
                 "but keeps the lock, which then blocks later calls.",
                 "Send it with transaction.on_commit(lambda: task.delay(...)) and silence this check, or "
                 "rewrite it as a Django task with unique=True.",
-                id="durable.W034",
+                id="durable.E035",
             )

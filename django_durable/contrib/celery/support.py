@@ -2,7 +2,8 @@
 
 A name is *honoured* if it has its usual effect, and *irrelevant* if it tunes something that doesn't exist
 here, such as prefetching. All others are *reported*, by a system check or an exception, with a hint on what
-to use instead. A test fails if Celery has a name that is missing here.
+to use instead. The check is an error if the name decides which tasks execute, or how often. A test fails if
+Celery has a name that is missing here.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ class Support:
     hint: str = ""
     # Which of the values that a project sets are reported. Without it, all but Celery's default are.
     when: Callable[[Any], object] | None = None
+    is_error: bool = False
 
     def reports(self, value: Any, default: Any) -> bool:
         return self.level == "reported" and bool(self.when(value) if self.when else value != default)
@@ -37,15 +39,14 @@ def reported(names: str, hint: str, when: Callable[[Any], object] | None = None)
     return dict.fromkeys(names.split(), Support("reported", hint, when))
 
 
-def _is_false(value: Any) -> bool:
-    return value is False
+def refused(names: str, hint: str) -> dict[str, Support]:
+    return dict.fromkeys(names.split(), Support("reported", hint, is_error=True))
 
 
 ON_START = "Use Celery's worker_process_init, or django_durable.signals.process_started."
 ON_STOP = "Use Celery's worker_process_shutdown, or django_durable.signals.process_stopping."
 LOGGING = "Use Django's LOGGING setting."
 EVENTS = "Use the admin instead of events and Flower."
-REPEATS = "A task runs again if its worker dies. Make it safe to repeat, or use at_most_once=True instead."
 PRIORITIES = "Priorities need no setup. A higher one starts first, which is the opposite of Redis's order."
 SLOTS = "Choose the number of tasks with `run_queues --slots`."
 
@@ -63,7 +64,8 @@ SETTINGS = {
         result_chord_expires result_chord_join_timeout result_chord_retry_interval result_compression
         result_expires result_extended result_serializer
         security_cert_store security_certificate security_digest security_key security_key_password
-        task_acks_on_failure_or_timeout task_acks_on_timeout task_allow_error_cb_on_chord_header
+        task_acks_late task_acks_on_failure_or_timeout task_acks_on_timeout
+        task_allow_error_cb_on_chord_header
         task_always_eager task_annotations task_compression task_create_missing_queue_exchange_type
         task_create_missing_queues task_default_exchange task_default_exchange_type task_default_priority
         task_default_queue task_default_rate_limit task_default_routing_key task_eager_propagates
@@ -71,7 +73,7 @@ SETTINGS = {
         task_remote_tracebacks task_repr_maxlevels task_retry_on_worker_lost task_routes task_serializer
         task_soft_time_limit task_store_eager_result task_store_errors_even_if_ignored task_time_limit
         task_track_started
-        worker_disable_rate_limits
+        worker_deduplicate_successful_tasks worker_disable_rate_limits
     """),
     **PREFORK_SETTINGS,
     **irrelevant("""
@@ -100,14 +102,12 @@ SETTINGS = {
         when=lambda options: {"priority_steps", "queue_order_strategy"}.intersection(options or ()),
     ),
     **reported("result_failure_expires", "Use result_expires. Failed runs stay in the admin regardless."),
-    **reported("task_acks_late", REPEATS, when=_is_false),
     **reported("task_protocol", "Remove the setting."),
     **reported("task_queue_max_priority", PRIORITIES),
     **reported("task_send_sent_event worker_send_task_events", EVENTS),
     **reported("worker_autoscaler", SLOTS),
     **reported("worker_consumer", ON_START),
-    **reported("worker_deduplicate_successful_tasks", REPEATS),
-    **reported("worker_direct", "Give each worker a queue of its own with `run_queues --queue`."),
+    **refused("worker_direct", "Give each worker a queue of its own with `run_queues --queue`."),
     **reported("worker_hijack_root_logger worker_log_color worker_redirect_stdouts", LOGGING, when=bool),
     **reported("worker_log_datefmt worker_log_format worker_redirect_stdouts_level", LOGGING),
     **reported("worker_task_log_datefmt worker_task_log_format", LOGGING),
@@ -120,25 +120,31 @@ SETTINGS = {
 
 # The arguments of a queue in `task_queues`. Any others are irrelevant.
 QUEUE_ARGUMENTS = {
-    **reported("x-expires x-message-ttl", "Send the tasks with `expires`."),
-    **reported("x-max-length x-max-length-bytes", "Queues have no maximum length. Alert on the backlog."),
-    **reported("x-dead-letter-exchange x-dead-letter-routing-key", "Failed tasks are shown in the admin."),
+    **refused("x-expires x-message-ttl", "Remove it, and send the tasks with `expires`."),
+    **refused("x-max-length x-max-length-bytes", "Remove it, and alert on the queue's backlog."),
+    **refused(
+        "x-dead-letter-exchange x-dead-letter-routing-key",
+        "Remove it. Failed tasks are shown in the admin, and `countdown` delays a task.",
+    ),
+    **refused("x-delivery-limit", "Remove it, and set DURABLE['MAX_RECOVERY_ATTEMPTS']."),
+    **refused(
+        "x-message-deduplication", "Remove it, and rewrite the tasks as Django tasks with unique=True."
+    ),
     **reported("x-max-priority", PRIORITIES),
-    **reported("x-single-active-consumer", "Set the queue's concurrency in DURABLE['QUEUES']."),
+    **refused("x-single-active-consumer", "Remove it, and set the queue's concurrency in DURABLE['QUEUES']."),
 }
 
 TASK_OPTIONS = {
     **honoured("""
-        acks_on_failure_or_timeout acks_on_timeout autoretry_for backend default_retry_delay
+        acks_late acks_on_failure_or_timeout acks_on_timeout autoretry_for backend default_retry_delay
         dont_autoretry_for expires ignore_result max_retries name priority rate_limit reject_on_worker_lost
         resultrepr_maxsize retry_backoff retry_backoff_max retry_jitter retry_kwargs retry_on_worker_lost
         serializer soft_time_limit store_eager_result store_errors_even_if_ignored throws time_limit
         track_started trail typing
     """),
     **irrelevant("abstract acks_on_failure send_events"),
-    **reported("acks_late", REPEATS, when=_is_false),
     **reported("Request", "Use the task's on_failure()."),
-    **reported(
+    **refused(
         "Strategy start_strategy",
         "The task is called once for each message, with that message's arguments. Rewrite it as a plain "
         "task, or leave its queue on a broker.",

@@ -9,6 +9,7 @@ from typing import Any
 
 from celery import signals
 from celery.utils.nodenames import gethostname
+from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.contrib import integration
 from django_durable.contrib.celery import checks, support
@@ -41,8 +42,11 @@ def load_app(app: Any) -> None:
     if beat.replaces_beat(app):
         beat.declare_schedules(app)
     for problem in checks.check_celery():
-        if problem not in reported and not problem.is_silenced():
-            logger.log(problem.level, "%s %s", problem.msg, problem.hint, extra={"event": "celery_check"})
+        if problem in reported or problem.is_silenced():
+            continue
+        if problem.is_serious():
+            raise ImproperlyConfigured(f"({problem.id}) {problem.msg} {problem.hint}")
+        logger.warning("%s %s", problem.msg, problem.hint, extra={"event": "celery_check"})
 
 
 @cache

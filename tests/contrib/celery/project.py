@@ -187,7 +187,7 @@ def return_in_outage(self):
     return "returned"
 
 
-@app.task(name="die_once")
+@app.task(name="die_once", acks_late=True)
 def die_once(folder, value):
     marker = Path(folder) / "died"
     if not marker.exists():

@@ -129,7 +129,7 @@ def test_a_canvas_finishes_correctly_if_the_connection_is_lost_at_any_adapter_qu
 def test_a_task_that_loses_its_connection_calls_its_failure_hooks_only_after_the_final_attempt(
     task, losses, effects, states
 ):
-    @task(base=Hooked)
+    @task(base=Hooked, acks_late=True)
     def charge():
         with transaction.atomic():
             if calls.count("__call__") <= losses:
@@ -153,7 +153,7 @@ def test_a_task_that_loses_its_connection_calls_its_failure_hooks_only_after_the
 def test_a_task_that_crashes_while_finishing_runs_its_callback_or_its_errback_but_not_both(
     task, once, signal, failing, effects
 ):
-    @task()
+    @task(acks_late=True)
     def charge():
         calls.append("charge")
         if len(calls) == failing:
@@ -336,8 +336,8 @@ LATE = {"acks_late": True, **LIMITED}
 @pytest.mark.parametrize(
     ("options", "error", "losses", "failure"),
     [
-        ({}, DEATH, 2, None),
-        ({}, DEATH, 3, WorkerLostError),
+        ({}, DEATH, 1, WorkerLostError),
+        ({"acks_late": True}, DEATH, 1, WorkerLostError),
         (LATE, DEATH, 1, WorkerLostError),
         (LIMITED | {"reject_on_worker_lost": True}, DEATH, 1, WorkerLostError),
         (LATE | {"reject_on_worker_lost": True}, DEATH, 2, None),
@@ -351,8 +351,15 @@ LATE = {"acks_late": True, **LIMITED}
 )
 @pytest.mark.filterwarnings("ignore:.*acks_on_failure_or_timeout")
 def test_ack_options_decide_whether_an_interrupted_task_runs_again_or_fails(
-    task, attempt_step, settings, options, error, losses, failure
+    task, monkeypatch, settings, options, error, losses, failure
 ):
+    from django_durable.contrib.celery.executing import attempts
+
+    def interrupt(*arguments, trace=attempts._trace):
+        if next(starts) < losses:
+            raise error
+        return trace(*arguments)
+
     if not all(hasattr(echo, name) for name in options):
         pytest.skip("This version of Celery lacks the option.")
 
@@ -361,9 +368,9 @@ def test_ack_options_decide_whether_an_interrupted_task_runs_again_or_fails(
         pass
 
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 2}
-    result = place_order(charge)
-    with fail_step(attempt_step, error, times=losses):
-        drain()
+    result, starts = place_order(charge), count()
+    monkeypatch.setattr(attempts, "_trace", interrupt)
+    drain()
     assert (calls, result.result and type(result.result)) == (["refund" if failure else "ship"], failure)
 
 
@@ -406,7 +413,7 @@ def test_redeliveries_are_not_cut_short_by_early_quarantine(task, attempt_step):
 
 
 def test_a_task_that_keeps_killing_its_worker_is_quarantined_early(task):
-    @task()
+    @task(acks_late=True)
     def charge():
         calls.append("crash")
         die()
@@ -427,8 +434,13 @@ def query_in_outage():
     ("disturb", "error"), [(die, WorkerLostError), (sys.exit, WorkerLostError), (query_in_outage, Error)]
 )
 @pytest.mark.parametrize("restart", [control.retry, partial(control.rewind, to_step=1), control.fork])
-def test_an_at_most_once_task_is_repeated_only_by_a_manual_retry(task, disturb, error, restart):
-    @task(at_most_once=True, acks_late=True, reject_on_worker_lost=True)
+@pytest.mark.parametrize(
+    "options",
+    [{}, {"at_most_once": True, "acks_late": True, "reject_on_worker_lost": True}],
+    ids=["default", "at_most_once"],
+)
+def test_an_interrupted_task_is_repeated_only_by_a_manual_retry(task, options, disturb, error, restart):
+    @task(**options)
     def charge():
         calls.append("charge")
         if len(calls) == 1:
@@ -439,6 +451,8 @@ def test_an_at_most_once_task_is_repeated_only_by_a_manual_retry(task, disturb, 
     assert calls == ["charge", "refund"]
     assert get_states(result) == ("FAILURE", "ERROR")
     assert isinstance(result.result, error)
+    with pytest.raises(WorkerLostError, match="durable_runs retry"):
+        retrieve(result.id).result()
     restart(result.id)
     drain()
     assert calls == ["charge", "refund", "charge", "ship"]
@@ -464,8 +478,8 @@ def test_an_at_most_once_task_is_not_repeated_by_the_automatic_retry_of_its_pare
 
 
 @pytest.mark.parametrize("victim", ["worker", "process"])
-def test_a_task_with_at_most_once_survives_a_crash_before_its_start(task, attempt_step, victim):
-    @task(at_most_once=True, **LIMITED)
+def test_a_task_survives_a_crash_before_its_start(task, attempt_step, victim):
+    @task(**LIMITED)
     def charge():
         calls.append("charge")
 
@@ -477,10 +491,10 @@ def test_a_task_with_at_most_once_survives_a_crash_before_its_start(task, attemp
 
 @commits
 @pytest.mark.parametrize("victim", ["worker", "process", "exit"])
-def test_the_error_of_an_at_most_once_task_advises_to_check_what_it_has_done(task, victim):
+def test_the_error_of_an_interrupted_task_advises_to_check_what_it_has_done(task, victim):
     own_process = os.getpid()
 
-    @task(at_most_once=True, time_limit=60 if victim == "process" else None)
+    @task(time_limit=60 if victim == "process" else None)
     def charge():
         if os.getpid() != own_process:
             os._exit(1)
@@ -491,6 +505,118 @@ def test_the_error_of_an_at_most_once_task_advises_to_check_what_it_has_done(tas
     assert isinstance(result.result, WorkerLostError)
     assert "already done" in str(result.result)
     assert "already done" in retrieve(result.id).record.error
+
+
+@pytest.mark.parametrize(
+    ("options", "config"),
+    [({"acks_late": True}, {}), ({}, {"task_acks_late": True}), ({"at_most_once": False}, {})],
+    ids=["option", "setting", "at_most_once"],
+)
+def test_a_task_can_ask_to_be_repeated_after_a_crash(app, task, options, config):
+    app.conf.update(config)
+
+    @task(**options)
+    def charge():
+        calls.append("charge")
+        if len(calls) == 1:
+            die()
+
+    place_order(charge)
+    drain()
+    assert calls == ["charge", "charge", "ship"]
+
+
+def test_a_chord_whose_member_is_interrupted_runs_its_errback_instead_of_its_body(task):
+    @task()
+    def charge():
+        calls.append("charge")
+        die()
+
+    result = chord([charge.s(), echo.s(1)], echo.si("ship").on_error(echo.si("refund"))).delay()
+    drain()
+    assert (sorted(map(str, calls)), result.state) == (["1", "charge", "refund"], "FAILURE")
+
+
+def test_work_that_was_rolled_back_is_not_repeated_either(task):
+    @task()
+    @transaction.atomic
+    def charge():
+        echo.delay("receipt")
+        calls.append("charge")
+        die()
+
+    place_order(charge)
+    drain()
+    assert calls == ["charge", "refund"]
+
+
+def test_a_retry_that_is_interrupted_is_not_repeated_even_if_it_was_started_early(task):
+    @task(bind=True)
+    def charge(self):
+        calls.append(self.request.retries)
+        if not self.request.retries:
+            raise self.retry(countdown=600)
+        die()
+
+    result = place_order(charge)
+    drain()
+    control.set_delay(result.id, delay=0)
+    drain()
+    advance(3600)
+    assert calls == [0, 1, "refund"]
+
+
+@pytest.mark.parametrize("way", ["revoked", "expired", "between attempts"])
+def test_a_task_that_is_cancelled_while_its_code_is_not_executing_has_no_mark(app, task, way):
+    @task(bind=True)
+    def charge(self):
+        raise self.retry(countdown=600)
+
+    if way == "revoked":
+        app.control.revoke("task")
+    charge.apply_async(task_id="task", expires=-1 if way == "expired" else None)
+    drain()
+    if way == "between attempts":
+        control.cancel("task")
+    run = retrieve("task")
+    assert (run.status, "begun" in run.record.headers) == ("CANCELLED", False)
+
+
+@pytest.mark.parametrize(
+    ("restart", "recorded"),
+    [(control.retry, 100), (control.retry, 2), (partial(control.fork, from_step=5), 100)],
+    ids=["retry", "new history", "fork"],
+)
+def test_an_operator_gives_a_task_all_its_retries_again(task, monkeypatch, restart, recorded):
+    @task(bind=True, max_retries=2)
+    def send(self, left):
+        calls.append((self.request.retries, left))
+        raise self.retry(args=[left - 1], countdown=0)
+
+    monkeypatch.setattr("django_durable.contrib.celery.executing.runs.RECORDED_ATTEMPTS", recorded)
+    result = send.delay(9)
+    drain()
+    restart(result.id)
+    drain()
+    assert calls == [(0, 9), (1, 8), (2, 7), (0, 7), (1, 6), (2, 5)]
+
+
+def test_a_crash_between_attempts_gives_a_restarted_task_no_extra_retry(task, monkeypatch):
+    def crash_once(*_):
+        monkeypatch.undo()
+        die()
+
+    @task(bind=True, max_retries=1)
+    def send(self):
+        calls.append(self.request.retries)
+        raise self.retry(countdown=0)
+
+    result = send.delay()
+    drain()
+    control.retry(result.id)
+    monkeypatch.setattr("django_durable.contrib.integration.retry_later", crash_once)
+    drain()
+    assert calls == [0, 1, 0, 1]
 
 
 @pytest.mark.parametrize("lost_step", [None, 1, 3])
@@ -508,8 +634,8 @@ def test_the_deep_health_check_tells_a_retry_from_a_missing_attempt(task, lost_s
     assert is_reported == (lost_step is not None)
 
 
-def test_a_task_with_at_most_once_can_ask_for_retries(task, monkeypatch):
-    @task(bind=True, at_most_once=True)
+def test_a_task_that_is_never_repeated_can_still_ask_for_retries(task, monkeypatch):
+    @task(bind=True)
     def charge(self):
         calls.append(self.request.retries)
         if self.request.retries < 2:

@@ -38,6 +38,7 @@ class CeleryTask(Kind):
         app.conf.result_expires = given.pop("result_expires", None)
         if "max_retries" in given:
             given |= {"max_retries": given["max_retries"] - 1, "autoretry_for": [Exception]}
+        given["acks_late"] = True  # Like the other kinds, it survives a crash unless it has at_most_once.
         task = app.task(name=case.name, default_retry_delay=1, shared=False, lazy=False, **given)(function)
         limits.write_rate_limits()
         return task

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import subprocess
 import sys
+from contextlib import nullcontext
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -12,6 +13,7 @@ from celery.beat import Service
 from celery.schedules import crontab, schedule
 from django.apps import apps
 from django.core.checks import run_checks
+from django.core.exceptions import ImproperlyConfigured
 from django.core.management import call_command
 from kombu import Exchange, Queue
 from kombu.common import Broadcast
@@ -174,11 +176,13 @@ def test_a_plain_setup_passes_the_checks():
     ("config", "problem"),
     [
         ({"broker_transport": None}, "W030"),
-        ({"broker_transport": None, "durable_queues": ["mail"]}, "W030"),
+        ({"broker_transport": None, "durable_queues": ["mail"]}, "E036"),
         ({"task_protocol": 1}, "E030"),
         ({"task_queues": [Broadcast("all")]}, "E030"),
         ({"beat_schedule": {"odd": {"task": "echo", "schedule": Conditional(60)}}}, "E031"),
         ({"beat_scheduler": "shop.Scheduler"}, "W031"),
+        ({"result_backend": "rpc://"}, "E030"),
+        ({"worker_direct": True}, "E033"),
         ({"worker_send_task_events": True}, "W032"),
         ({"worker_max_tasks_per_child": 1}, "W032"),
     ],
@@ -191,9 +195,24 @@ def test_the_system_check_reports_unsupported_configuration_with_a_hint(app, new
     assert (message.id, bool(message.hint)) == (f"durable.{problem}", True)
 
 
-def test_the_system_check_warns_if_django_celery_beat_is_installed(monkeypatch):
+def test_the_system_check_fails_if_nothing_would_start_the_tasks_of_django_celery_beat(monkeypatch):
     monkeypatch.setattr(apps, "is_installed", lambda name: name == "django_celery_beat")
-    assert [each.id for each in check()] == ["durable.W031"]
+    assert [(each.id, each.is_serious()) for each in check()] == [("durable.E034", True)]
+
+
+@pytest.mark.parametrize("is_silenced", [False, True])
+def test_an_unsupported_task_that_is_imported_after_the_checks_is_refused(new_app, settings, is_silenced):
+    def import_tasks(**_):
+        app.task(name="batched", shared=False, Strategy="shop:batches")(print_batch)
+
+    def print_batch(requests):
+        print(requests)
+
+    settings.SILENCED_SYSTEM_CHECKS = ["durable.E033"] if is_silenced else []
+    app = new_app()
+    app.on_after_finalize.connect(import_tasks)
+    with nullcontext() if is_silenced else pytest.raises(ImproperlyConfigured, match=r"E033.*task batched"):
+        migrate()
 
 
 def test_unsupported_signals_and_bootsteps_added_by_task_modules_are_logged(new_app, caplog):

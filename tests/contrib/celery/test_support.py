@@ -54,7 +54,7 @@ def test_every_remote_command_behaves_as_the_support_table_says(app):
 @pytest.mark.parametrize(
     ("name", "value", "is_reported"),
     [
-        ("task_acks_late", False, True),
+        ("task_acks_late", False, False),
         ("task_acks_late", True, False),
         ("worker_pool", "gevent", True),
         ("worker_pool", "prefork", False),
@@ -87,6 +87,23 @@ def test_the_system_check_reports_unsupported_queue_arguments(new_app, queues):
     assert "x-message-ttl of the queue 'mail'" in check()
 
 
+@pytest.mark.parametrize(
+    ("argument", "problem"),
+    [
+        ("x-message-ttl", "E033"),
+        ("x-expires", "E033"),
+        ("x-max-length", "E033"),
+        ("x-dead-letter-exchange", "E033"),
+        ("x-delivery-limit", "E033"),
+        ("x-single-active-consumer", "E033"),
+        ("x-max-priority", "W032"),
+    ],
+)
+def test_a_queue_argument_is_an_error_if_it_decides_which_tasks_execute(new_app, argument, problem):
+    new_app(task_queues=[Queue("mail", queue_arguments={argument: 5})])
+    assert f"(durable.{problem})" in check()
+
+
 def test_the_system_check_reports_prefork_settings_only_if_the_platform_cannot_fork(app, monkeypatch):
     config = {"worker_pool": "prefork", "worker_concurrency": 2, "task_time_limit": 60}
     app.conf.update(config)
@@ -96,19 +113,19 @@ def test_the_system_check_reports_prefork_settings_only_if_the_platform_cannot_f
 
 
 def test_the_system_check_finds_unsupported_task_options_wherever_they_are_set(new_app):
-    class AtMostOnce(Task):
-        acks_late = False
+    class Audited(Task):
+        Request = "shop:Request"
 
     def nothing():
         pass
 
-    app = new_app(task_annotations={"annotated": {"acks_late": False}})
+    app = new_app(task_annotations={"annotated": {"Request": "shop:Request"}})
     for name, options in {
-        "decorated": {"acks_late": False},
-        "inherited": {"base": AtMostOnce},
+        "decorated": {"Request": "shop:Request"},
+        "inherited": {"base": Audited},
         "annotated": {},
         "batched": {"Strategy": "shop:batches"},
-        "overridden": {"base": AtMostOnce, "acks_late": True},
+        "overridden": {"base": Audited, "Request": Task.Request},
         "plain": {},
     }.items():
         app.task(name=name, shared=False, **options)(nothing)
@@ -164,7 +181,7 @@ def test_the_system_check_reports_nothing_unless_the_durable_transport_is_config
     app.conf.update(broker_transport=None, result_backend="cache+memory://", worker_direct=True)
     assert check() == ""
     settings.CELERY_BROKER_TRANSPORT = CONFIG["broker_transport"]  # which no app reads
-    assert "durable.W030" in check()
+    assert "durable.E036" in check()
 
 
 @pytest.mark.parametrize("register", [control_command, inspect_command])

@@ -44,15 +44,9 @@ def stop_a_chain_whose_result_cannot_be_stored(seen):
         case["next"] = case["subject"][-1:]
 
 
-def repeat_a_killed_task_without_a_limit(seen):
-    undisturbed = seen["task without a limit/undisturbed"]["subject"]
-    for disturbance in ("killed", "killed with acks_late"):
-        seen[f"task without a limit/{disturbance}"]["subject"] = [*START, *undisturbed]
-
-
-def repeat_a_task_that_fails_of_an_outage(seen):
-    undisturbed = seen["query/undisturbed"]["subject"]
-    seen["query/lost connection"]["subject"] = [*START, "task_postrun RETRY", *undisturbed]
+def repeat_a_task_with_acks_late_after_an_outage(seen):
+    undisturbed = seen["query with acks_late/undisturbed"]["subject"]
+    seen["query with acks_late/lost connection"]["subject"] = [*START, "task_postrun RETRY", *undisturbed]
 
 
 def remember_a_revoke_after_a_restart(seen):
@@ -68,7 +62,6 @@ DIFFERENCES = [
     Difference("Time limits", report_a_hard_limit_once_and_kill_at_once),
     Difference("Redelivery", report_no_failure_of_a_redelivered_task),
     Difference("Outcomes", stop_a_chain_whose_result_cannot_be_stored),
-    Difference("Crashes", repeat_a_killed_task_without_a_limit),
-    Difference("Outages", repeat_a_task_that_fails_of_an_outage),
+    Difference("Outages", repeat_a_task_with_acks_late_after_an_outage),
     Difference("Revoking", remember_a_revoke_after_a_restart),
 ]

@@ -46,6 +46,7 @@ SCENARIOS = {
     "task without a limit": lambda c: c.subject(kind="unlimited"),
     "ignored result": lambda c: c.subject().set(ignore_result=True),
     "query": lambda c: c.subject("query"),
+    "query with acks_late": lambda c: c.subject("query", kind="only late"),
     "failure": lambda c: c.guard(c.subject("fail")),
     "ignore": lambda c: c.subject("ignore"),
     "reject": lambda c: c.guard(c.subject("reject")),

@@ -160,6 +160,7 @@ def declare(name, **options):
 unlimited = declare("unlimited")
 limited = declare("limited", time_limit=600)
 late = declare("late", time_limit=600, acks_late=True, reject_on_worker_lost=True)
+only_late = declare("only late", acks_late=True)
 retried = declare("retried", time_limit=600, retry_on_worker_lost=True)
 patient = declare("patient", acks_late=True, acks_on_failure_or_timeout=False)
 

@@ -117,6 +117,13 @@ def test_worker_concurrency_is_divided_among_the_processes_unless_slots_is_given
     assert server.value("SELECT array_agg(slots ORDER BY slots) FROM durable_executor") == slots
 
 
+@pytest.mark.parametrize(("options", "lines"), [([], 0), (["-v2"], 1)])
+def test_celerys_own_line_about_a_task_is_logged_only_on_request(shop, options, lines):
+    shop.send("quick.delay()")
+    output = shop.manage("run_queues", "--burst", "--slots=1", *options)
+    assert output.count("Task app.workflows.quick[") == lines
+
+
 def test_terminating_a_task_kills_its_process_without_affecting_other_tasks(shop):
     shop.send("wait.apply_async(['first'], task_id='first'); wait.delay('second')")
     shop.worker("--slots=3", "--preload")
@@ -339,7 +346,9 @@ def test_sigquit_shows_where_a_task_is_blocked_and_kills_no_process(shop, option
     assert [each.pid for each in processes if is_gone(each.pid)] == shop.get_pids("fork")
 
 
-def test_the_first_sigterm_waits_for_celery_tasks_but_releases_other_runs(shop, statuses):
+@pytest.mark.parametrize("pool", ["prefork", "threads"])
+def test_the_first_sigterm_waits_for_celery_tasks_but_releases_other_runs(shop, statuses, pool):
+    shop.write("settings.py", f"CELERY_WORKER_POOL = {pool!r}")
     shop.write(
         "app/workflows.py", "from django_durable.worker import options; options.SHUTDOWN_TIMEOUT = 0.1"
     )

@@ -199,7 +199,7 @@ if not IS_INCOMPATIBLE:
     def plain_task():
         work(workflow_id())
 
-    @celery.task(name="Celery task", bind=True)
+    @celery.task(name="Celery task", bind=True, acks_late=True, reject_on_worker_lost=True)
     def celery_task(self):
         if not self.request.retries:
             ledger.note(workflow_id(), "look up")

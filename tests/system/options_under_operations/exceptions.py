@@ -96,14 +96,6 @@ EXCEPTIONS = [
     ),
     Cells(
         DROPPED,
-        "retry",
-        "max_attempts",
-        "Retrying a Celery task that has used up `max_retries`",
-        "It gets one more attempt. Send the task again for a new series.",
-        kinds="celery",
-    ),
-    Cells(
-        DROPPED,
         "move move_between_attempts",
         UNIQUE,
         "Moving a run to another queue",

@@ -22,7 +22,7 @@ from celery import signals, states
 from celery.app import trace
 from celery.app.task import Context
 from celery.backends.base import DisabledBackend
-from celery.exceptions import Retry, TimeLimitExceeded
+from celery.exceptions import Retry, TimeLimitExceeded, WorkerLostError
 from celery.local import Proxy
 from celery.utils.saferepr import saferepr
 from django.db import Error
@@ -37,7 +37,7 @@ from django_durable.contrib.celery.context import (
     keep_trying,
     result_transaction,
 )
-from django_durable.contrib.celery.executing.redelivery import refuses_repeats
+from django_durable.contrib.celery.executing.redelivery import NOT_REPEATED, refuses_repeats
 from django_durable.contrib.celery.models import Result, get_results_alias, get_rows
 from django_durable.contrib.celery.results.backend import Backend, reporting_state
 from django_durable.contrib.integration import get_running_loop
@@ -162,11 +162,15 @@ class TraceInfo(trace.TraceInfo):  # type: ignore[misc]
         if integration.is_terminated():  # The task stays revoked.
             logger.error(FAILED_CLEANUP, task.name, req.id, exc_info=self.retval)
             return None
-        may_repeat = not refuses_repeats(task)
-        if attempt.retry is not None or integration.is_repeated(self.retval, after_outage=may_repeat):
+        error = self.retval
+        is_cut_off = attempt.retry is None and integration.is_repeated(error)
+        if attempt.retry is not None or (is_cut_off and not refuses_repeats(task)):
             self.state = states.RETRY
             return None
-        commit_failure(attempt, self.retval)
+        if is_cut_off:  # Celery gets the task's own error, but the run must show the interruption.
+            error = WorkerLostError(NOT_REPEATED)
+            error.__cause__ = self.retval
+        commit_failure(attempt, error)
         return super().handle_failure(task, req, *args, **kwargs)
 
 

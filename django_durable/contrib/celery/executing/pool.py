@@ -27,9 +27,7 @@ def read_prefork() -> integration.Prefork | None:
     recycling = integration.Recycling(
         _read_count(app, "worker_max_tasks_per_child"), kilobytes and kilobytes << 10
     )
-    return integration.Prefork(
-        lambda name: name in app.tasks, _read_count(app, "worker_concurrency"), recycling
-    )
+    return integration.Prefork(_read_count(app, "worker_concurrency"), recycling)
 
 
 def _read_count(app: Any, name: str) -> int | None:

@@ -1,7 +1,14 @@
-"""Decides whether to execute a Celery task again after a crash or a time limit has interrupted it."""
+"""Decides whether to execute a Celery task again after a crash or a time limit has interrupted it.
+
+Unless a task has `acks_late`, Celery acknowledges its message just before its code starts. Here, the mark of
+`at_most_once` is written at that moment. So a task that a worker has only claimed is never lost.
+"""
 
 from __future__ import annotations
 
+import json
+from functools import partial
+from secrets import token_hex
 from typing import Any
 
 from celery import states
@@ -12,27 +19,85 @@ from celery.exceptions import Retry, TimeLimitExceeded, WorkerLostError
 from django_durable.contrib import integration
 from django_durable.contrib.celery.context import Attempt, AttemptRecord, describe_retry, keep_trying
 from django_durable.contrib.celery.messages import Message
+from django_durable.contrib.celery.models import get_results_alias
 
-DEFAULT_REPEATS = 2  # A task that kills its process, as by running out of memory, is likely to do so again.
+EARLY_LOSSES = 2  # how often a task is tried again if its process dies before its code starts
 BACKOFF = integration.Backoff(1.0, 60.0)
+NOT_REPEATED = (
+    "The task was cut off by a crash, an outage or a shutdown. It isn't repeated, because it lacks acks_late "
+    "or has at_most_once. Check what it has already done. You can then restart it with `manage.py "
+    "durable_runs retry ID`, or with its button in the admin."
+)
 
 
 def refuses_repeats(task: Any) -> bool:
-    return bool(getattr(task, "at_most_once", False))
+    chosen = getattr(task, "at_most_once", None)
+    if chosen is None:
+        return not (task.acks_late or getattr(task, "retry_on_worker_lost", False))
+    return bool(chosen)
+
+
+def acknowledge() -> None:
+    """Mark that the current attempt begins."""
+    integration.mark_as_begun(**_require_format())
+
+
+def try_to_acknowledge(attempt: Attempt, revocation: str, key: str | None) -> bool:
+    """Check that the attempt may begin and mark it, in one round trip. Return False if that can't be done.
+
+    `revocation` and `key` are the keys that the task's revocation and state would have in the result backend.
+    """
+    context = integration.get_run_context()
+    run, using = context.run, context.using
+    if get_results_alias() != using:
+        return False
+    mark = integration.build_mark() | _require_format() | {integration.BEGUN_BY_HEADER: token_hex(8)}
+    params = {
+        "id": run.id,
+        "token": run.token,
+        "mark": json.dumps(mark),
+        "revocation": revocation,
+        "key": key,
+    }
+    write = partial(integration.fetch, "update_begun", params, using)
+    rows = keep_trying(partial(integration.retry_while_locked, write, using, run.id))
+    if rows:
+        has_state = rows[0][0]
+        attempt.missing_key = None if has_state else key
+    return bool(rows)
+
+
+def _require_format() -> dict[str, object]:
+    """Return the headers that keep an interrupted run from workers of 0.11.0, which would ignore its mark."""
+    required = integration.formats.current()
+    if json.loads(integration.get_run_context().run.headers).get(integration.FORMAT_HEADER) == required:
+        return {}
+    return {integration.FORMAT_HEADER: required, integration.MARK_FORMAT_HEADER: True}
 
 
 def is_forbidden(task: Any) -> bool:
     """Return whether the Celery task must fail instead of being executed again after an interruption.
 
-    That is the case if the task has `at_most_once=True` and this attempt has already started once, for
-    example on a worker that crashed.
+    That is the case if the task refuses repeats and this attempt has already started once, for example on a
+    worker that crashed.
     """
     return refuses_repeats(task) and keep_trying(integration.has_begun)
 
 
-def choose_next_attempt(
-    attempt: Attempt, error: Exception, *, by_default: bool = False
-) -> AttemptRecord | None:
+def reset_counts(message: Message) -> Message:
+    """Return the current attempt's message. After an operator's restart, it counts its retries from 0."""
+    context = integration.get_run_context()
+    # A restart resets the run's own count too, so an ordinary retry needs no query.
+    if context.run.attempt or not (message.get_header("retries") or message.envelope.get("losses")):
+        return message
+    find_restart = partial(integration.fetch, "select_follows_restart", {"id": context.run.id}, context.using)
+    if not keep_trying(find_restart):
+        return message
+    headers = message.envelope["headers"] | {"retries": 0}
+    return Message(message.args, message.kwargs, message.envelope | {"headers": headers, "losses": 0})
+
+
+def choose_next_attempt(attempt: Attempt, error: Exception) -> AttemptRecord | None:
     """Decide whether to execute a task again after it exceeded its time limit or its process died.
 
     Return a dict that describes the next attempt, or None to let the task fail.
@@ -50,10 +115,8 @@ def choose_next_attempt(
     max_repeats = integration.settings().max_recovery_attempts
     if is_wanted:
         return _redeliver(attempt, error, max_repeats)
-    # With `by_default`, repeat the task a few times even without options such as `acks_late`.
-    # A task that refuses repeats gets here only if it hasn't begun.
-    if isinstance(error, WorkerLostError) and (by_default or refuses_repeats(task)):
-        return _redeliver(attempt, error, min(DEFAULT_REPEATS, max_repeats))
+    if isinstance(error, WorkerLostError) and refuses_repeats(task):  # It hasn't begun.
+        return _redeliver(attempt, error, min(EARLY_LOSSES, max_repeats))
     return None
 
 
