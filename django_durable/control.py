@@ -2,8 +2,12 @@
 
 A command such as `cancel()` takes one or more run ids or handles. It changes the runs whose status allows the
 change, and returns their ids. Given a single run, it raises WorkflowNotFound or TransitionRefused rather than
-skipping it. Inside a workflow function, each command is a recorded step. A task can
-use all of these functions as a view does.
+skipping it. Inside a workflow function, each command is a recorded step. A task can use all of these
+functions as a view does.
+
+Some runs start again only if you name them: an interrupted task with `at_most_once`, and a run that its
+deadline or expiry has cancelled. Ids and handles name a run, but the rows of `list_workflows()` don't. For
+interrupted tasks, the filter `was_interrupted=True` is enough.
 
 The async variants have names that begin with `a`, such as `acancel()`.
 """
@@ -32,6 +36,7 @@ from django_durable.runs import commands
 from django_durable.runs.enqueue import attributes_text
 from django_durable.runs.reasons import waiting
 from django_durable.runs.reasons.causes import Cause, Reason
+from django_durable.runs.refusals import Intent
 from django_durable.runs.stats import QueueAtWork, queues_at_work
 from django_durable.workflows.calls import commands as calls
 from django_durable.workflows.calls.events import read_events
@@ -70,10 +75,9 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
     """Resume cancelled, quarantined or queued runs, and move them to `queue` if it is given.
 
-    A run that is queued already only goes to the end of the queue. One that has never started keeps its
-    start time.
+    A run that is queued already only goes to the end of the queue. A delayed run keeps its start time.
     """
-    return _change("resume", ids, commands.resume, queue=queue)
+    return _restart("resume", ids, commands.resume, queue=queue)
 
 
 def retry(ids: Runs) -> list[str]:
@@ -84,12 +88,12 @@ def retry(ids: Runs) -> list[str]:
         failed = control.list_workflows(status="failed", name=fulfil.name, limit=None)
         retried_ids = control.retry(failed)
     """
-    return _change("retry", ids, commands.retry)
+    return _restart("retry", ids, commands.retry)
 
 
 def rewind(ids: Runs, *, to_step: int | None = None) -> list[str]:
     """Execute finished runs again from step `to_step`. If it is `None`, reuse all their recorded steps."""
-    return _change("rewind", ids, commands.rewind, to_step=to_step)
+    return _restart("rewind", ids, commands.rewind, to_step=to_step)
 
 
 def fork(
@@ -105,7 +109,7 @@ def fork(
     """
     if new_id is not None and len(ids := to_list("run id", ids)) != 1:
         raise InvalidOption("new_id can only be used to fork a single run")
-    return _change("fork", ids, commands.fork, from_step=from_step, new_id=new_id, app_version=app_version)
+    return _restart("fork", ids, commands.fork, from_step=from_step, new_id=new_id, app_version=app_version)
 
 
 def delete(ids: Runs) -> list[str]:
@@ -332,6 +336,14 @@ def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
 
 def _change(verb: str, ids: Runs, command: Callable[..., commands.Changes], **options: Any) -> list[str]:
     return calls.change_runs(verb, get_addresses(ids), command, **options)
+
+
+def _restart(verb: str, ids: Runs, command: Callable[..., commands.Changes], **options: Any) -> list[str]:
+    runs = to_list("run id", ids)
+    rows = [run for run in runs if isinstance(run, WorkflowStatus)]
+    as_interrupted = all(getattr(row, "is_listed_as_interrupted", False) for row in rows)
+    intent = Intent(by_id=not rows, as_interrupted=as_interrupted)
+    return _change(verb, runs, partial(command, intent=intent), **options)
 
 
 def _change_pauses(verb: str, given: str | Iterable[str], change: Callable[[str, str], bool]) -> int:

@@ -520,6 +520,7 @@ def test_a_filters_object_selects_by_deduplication_id_and_by_the_original_of_a_f
     forks = control.Filters(forked_from=original.id)
     assert control.list_workflows(control.Filters(deduplication_id="once")) == [original.record]
     assert control.list_workflows(forks) == []
+    original.cancel()
     copy = original.fork()
     counts: control.Counts = control.counts(forks)
     assert (control.list_workflows(forks), counts) == ([copy.record], {Status.QUEUED: 1})

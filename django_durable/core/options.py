@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Container, Mapping
+from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from datetime import UTC, datetime, timedelta
 from enum import Enum, Flag, auto
@@ -50,11 +50,11 @@ class CreatedVia(Flag):
     TASK = auto()
     DECORATOR = auto()  # as an argument of @workflow
     HANDLER = auto()  # to a failure handler, from its decorator
-    BY_NAME = auto()  # to enqueue_by_name(), from the decorator
     AGAIN = auto()  # "Run again with edited arguments" in the admin
 
 
 EVERYWHERE = ~CreatedVia(0)
+PER_CALL = CreatedVia.ENQUEUE | CreatedVia.AGAIN
 
 
 class Storage(Enum):
@@ -68,6 +68,14 @@ class Declaration(NamedTuple):
     check: Check | None
     storage: Storage
     supported: CreatedVia  # where the option is supported; elsewhere it is rejected or doesn't apply
+
+
+class UniqueCall(NamedTuple):
+    """The deduplication ids and argument hashes that a duplicate of a task's call may have, newest first."""
+
+    ids: Sequence[str]
+    hashes: Sequence[str] = ()
+    may_join_caller: bool = True  # whether the task may be dropped as a duplicate of the run that enqueues it
 
 
 def _option(check: Check | None, storage: Storage, supported: CreatedVia = EVERYWHERE, **default: Any) -> Any:
@@ -120,35 +128,27 @@ class Options:
 
     # None means the default of the workflow function or the queue.
     id: str | None = _option(_identifier("run id"), Storage.COLUMN, CreatedVia.ENQUEUE | CreatedVia.TASK)
-    queue: str | None = _option(_identifier("queue name"), Storage.COLUMN, ~CreatedVia.BY_NAME)
-    priority: int | None = _option(
-        lambda name, value: check_priority(value), Storage.COLUMN, ~CreatedVia.BY_NAME
-    )
-    partition_key: str | None = _option(check_identifier, Storage.COLUMN, ~CreatedVia.BY_NAME)
-    limit_key: str | None = _option(check_identifier, Storage.COLUMN, ~CreatedVia.BY_NAME)
-    deduplication_id: str | None = _option(
-        check_identifier, Storage.COLUMN, CreatedVia.ENQUEUE | CreatedVia.SCHEDULE
-    )
-    delay: timedelta | float | None = _option(check_duration, Storage.DERIVED, CreatedVia.ENQUEUE)
-    run_at: datetime | None = _option(_check_time, Storage.DERIVED, CreatedVia.ENQUEUE | CreatedVia.TASK)
+    queue: str | None = _option(_identifier("queue name"), Storage.COLUMN)
+    priority: int | None = _option(lambda name, value: check_priority(value), Storage.COLUMN)
+    partition_key: str | None = _option(check_identifier, Storage.COLUMN)
+    limit_key: str | None = _option(check_identifier, Storage.COLUMN)
+    deduplication_id: str | None = _option(check_identifier, Storage.COLUMN, PER_CALL | CreatedVia.SCHEDULE)
+    delay: timedelta | float | None = _option(check_duration, Storage.DERIVED, PER_CALL)
+    run_at: datetime | None = _option(_check_time, Storage.DERIVED, PER_CALL | CreatedVia.TASK)
     expires_in: timedelta | float | None = _option(
-        check_duration, Storage.DERIVED, CreatedVia.ENQUEUE | CreatedVia.SCHEDULE | CreatedVia.TASK
+        check_duration, Storage.DERIVED, PER_CALL | CreatedVia.SCHEDULE | CreatedVia.TASK
     )
-    expires_at: datetime | None = _option(_check_time, Storage.COLUMN, CreatedVia.ENQUEUE)
-    timeout: timedelta | float | None = _option(
-        partial(check_duration, positive=True), Storage.COLUMN, ~CreatedVia.BY_NAME
-    )
-    deadline: datetime | None = _option(_check_time, Storage.COLUMN, CreatedVia.ENQUEUE)
+    expires_at: datetime | None = _option(_check_time, Storage.COLUMN, PER_CALL)
+    timeout: timedelta | float | None = _option(partial(check_duration, positive=True), Storage.COLUMN)
+    deadline: datetime | None = _option(_check_time, Storage.COLUMN, PER_CALL)
     max_attempts: int | None = _option(
-        lambda name, value: check_integer(name, value, 1, MAX_ATTEMPTS), Storage.COLUMN, ~CreatedVia.BY_NAME
+        lambda name, value: check_integer(name, value, 1, MAX_ATTEMPTS), Storage.COLUMN
     )
-    app_version: str | None = _option(
-        _identifier("app version"), Storage.COLUMN, CreatedVia.ENQUEUE | CreatedVia.AGAIN
-    )
+    app_version: str | None = _option(_identifier("app version"), Storage.COLUMN, PER_CALL)
     attributes: Mapping[str, Any] = _option(
         _check_attributes,
         Storage.COLUMN,
-        CreatedVia.ENQUEUE | CreatedVia.SCHEDULE | CreatedVia.TASK | CreatedVia.AGAIN,
+        PER_CALL | CreatedVia.SCHEDULE | CreatedVia.TASK,
         default_factory=dict,
     )
     on_conflict: OnConflict = _option(
@@ -160,20 +160,24 @@ class Options:
     on_duplicate: OnDuplicate = _option(
         partial(_check_choice, get_args(OnDuplicate)),
         Storage.DERIVED,
-        CreatedVia.ENQUEUE | CreatedVia.TASK | CreatedVia.AGAIN,
+        PER_CALL | CreatedVia.TASK,
         default="reject",
     )
     ordered: bool = _option(
         check_boolean,
         Storage.DERIVED,
-        CreatedVia.ENQUEUE | CreatedVia.DECORATOR | CreatedVia.TASK | CreatedVia.AGAIN,
+        PER_CALL | CreatedVia.DECORATOR | CreatedVia.TASK,
         default=False,
     )
     keep: timedelta | float | None = _option(_check_keep, Storage.HEADER)
     # The rows that the run is about, which `payloads.row_keys` checks. In a decorator, it names parameters.
-    about: Any = _option(None, Storage.DERIVED, CreatedVia.ENQUEUE | CreatedVia.TASK | CreatedVia.AGAIN)
-    # Whether the run inherits its parent's deadline. Passing timeout=None turns this off.
-    inherits_deadline: bool = True
+    about: Any = _option(None, Storage.DERIVED, PER_CALL | CreatedVia.TASK)
+
+    # The remaining fields aren't options. They are worked out during the enqueue.
+    inherits_deadline: bool = True  # Passing timeout=None turns this off.
+    parent_deadline: datetime | None = None  # Unlike `deadline`, this may come from a timeout.
+    templates: Mapping[str, Any] | None = None  # the options from which the keys were derived
+    unique_call: UniqueCall | None = None
 
     def __post_init__(self) -> None:
         self._clean(DECLARATIONS)
@@ -208,22 +212,30 @@ class Options:
         """
         return self.ordered or self.follows_or_replaces
 
-    def changed(self, **given: Any) -> Options:
-        """Return a copy with these options changed. Raise InvalidOption, with a hint, for an unknown name."""
+    def changed(self, derived: Mapping[str, Any] | None = None, /, **given: Any) -> Options:
+        """Return a copy with these options changed. Raise InvalidOption, with a hint, for an unknown name.
+
+        `derived` has new values for the fields that aren't options.
+        """
         for name in given:
             if name not in NAMES:
                 raise InvalidOption(f"unknown option {name!r}{suggestion(name, NAMES)}")
         if "timeout" in given:
             given["inherits_deadline"] = given["timeout"] is not None
+        given.update(derived or ())
         options = object.__new__(type(self))  # replace() would validate the other options again.
         for name in self.__dataclass_fields__:
             object.__setattr__(options, name, given[name] if name in given else getattr(self, name))
         options._clean(given)
         return options
 
+    def list_changes(self, defaults: Options) -> dict[str, Any]:
+        """Return the options that differ from those in `defaults`, by name."""
+        return {name: value for name in NAMES if (value := getattr(self, name)) != getattr(defaults, name)}
+
 
 DECLARATIONS: dict[str, Declaration] = {
-    each.name: each.metadata[Declaration] for each in fields(Options) if each.name != "inherits_deadline"
+    each.name: each.metadata[Declaration] for each in fields(Options) if each.metadata
 }
 NAMES = tuple(DECLARATIONS)
 _CHECKS = [

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 import unicodedata
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from datetime import datetime, timedelta
 from enum import Enum
 from string import Formatter
@@ -184,11 +184,6 @@ def check_template(option: str, key: str, parameters: Collection[str], owner: st
                 f"{option} {key!r} names {argument!r}, which is not an argument of {owner}; "
                 f"its arguments are {', '.join(parameters) or 'none'}"
             )
-
-
-def fill_templates(templates: Mapping[str, str], arguments: Mapping[str, Any]) -> dict[str, str]:
-    """Return each option's value, with placeholders such as "{user_id}" filled from a call's arguments."""
-    return {option: template.format_map(arguments) for option, template in templates.items()}
 
 
 def mark_alters_data(owner: type, *names: str) -> None:

@@ -11,7 +11,7 @@ from operator import and_, or_
 from typing import Any
 from uuid import UUID
 
-from django.db.models import Count, Q, QuerySet
+from django.db.models import Count, Q, QuerySet, Value
 from django.db.models.functions import TruncDay, TruncHour
 
 from django_durable import discovery
@@ -29,6 +29,7 @@ from django_durable.payloads.redaction import redacts
 from django_durable.payloads.row_keys import Rows, build_row_keys
 from django_durable.runs.refusals import STAND_IN
 from django_durable.runs.stats import WasInterrupted, has_status
+from django_durable.runs.tenant_keys import add_tenant
 from django_durable.workflows.calls.handle import AnyRun, get_run_ids, to_list
 
 HEAVY = ("input", "output", "error", "headers")
@@ -179,7 +180,6 @@ COLUMNS = {
     "app_version": "app_version",
     "partition_key": "partition_key",
     "limit_key": "limit_key",
-    "deduplication_id": "deduplication_id",
     "parent": "parent_id",
     "forked_from": "forked_from",
     "schedule": "schedule_name",
@@ -208,6 +208,7 @@ CONDITIONS: dict[str, Callable[[str], Q]] = {
     "status": has_status,
     "error": has_error,
     "executor": _has_executor,
+    "deduplication_id": lambda key: Q(deduplication_id=add_tenant(key)),
     "id_prefix": lambda prefix: Q(pk__startswith=prefix),
 }
 
@@ -215,7 +216,11 @@ CONDITIONS: dict[str, Callable[[str], Q]] = {
 def find(filters: Filters, using: str) -> list[WorkflowStatus]:
     order = ("-created_at", "-id") if filters.newest_first else ("created_at", "id")
     end = None if filters.limit is None else filters.offset + filters.limit
-    return list(build_queryset(filters, using).defer(*HEAVY).order_by(*order)[filters.offset : end])
+    # This tells a command such as retry() that the caller has asked for interrupted runs.
+    runs = build_queryset(filters, using).annotate(
+        is_listed_as_interrupted=Value(bool(filters.was_interrupted))
+    )
+    return list(runs.defer(*HEAVY).order_by(*order)[filters.offset : end])
 
 
 def count(filters: Filters, by: tuple[str, ...], using: str) -> Counts:

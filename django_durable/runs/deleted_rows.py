@@ -10,11 +10,14 @@ from functools import partial
 from django.db import connections, transaction
 from django.db.models import Q
 
+from django_durable.core.header_keys import FOLLOWS_HEADER, SHARED_HEADER
 from django_durable.core.states import sources
 from django_durable.database import routing
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.runs import commands
+
+MUST_FINISH = Q(headers__has_any_keys=[FOLLOWS_HEADER, SHARED_HEADER])
 
 Spare = Callable[[set[str], str], set[str]]  # takes ids and their database, and returns those to leave alone
 
@@ -59,18 +62,18 @@ def cancel_runs(
     These runs are left alone:
 
     * Runs that undo steps or handle a failure, and their descendants.
+    * Runs that have absorbed a duplicate call about other rows, and their descendants.
     * The run that is making this call (`caller`), and the rest of its tree of parents and children.
     * Runs whose ids the optional callback `spare` returns.
     """
     runs = WorkflowStatus.objects.using(using).filter(condition, status__in=sources("cancel"))
     seen: set[str] = set()
     # A run may start a child until it is cancelled, so look again afterwards.
-    while found := dict(runs.values_list("pk", "headers__follows")):
-        # Undos and failure handlers clean up, so they have to finish, and so do their children.
-        follow_ups = [run for run, follows in found.items() if follows is not None]
-        ids = found.keys() - seen - set(follow_ups)
-        if ids and follow_ups:
-            ids -= commands.find_descendants(follow_ups, using)
+    while found := dict(runs.values_list("pk", MUST_FINISH)):
+        needed = [run for run, must_finish in found.items() if must_finish]
+        ids = found.keys() - seen - set(needed)
+        if ids and needed:
+            ids -= commands.find_descendants(needed, using)
         if ids and caller is not None:
             ids -= _find_relatives(caller, ids, using)
         if ids and spare is not None:

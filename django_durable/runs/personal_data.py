@@ -22,6 +22,7 @@ from django_durable.core.header_keys import (
     FOLLOW_UPS_HEADER,
     FOLLOWS_HEADER,
     RESTARTED_AT_HEADER,
+    SHARED_HEADER,
     UNDO_HEADER,
 )
 from django_durable.core.record_names import GET_EVENT, LOG_STREAM, RESULT
@@ -29,7 +30,7 @@ from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database import tenants
 from django_durable.database.statements import aware
 from django_durable.exceptions import MalformedPayload, WorkflowNotFound
-from django_durable.models import StepOutput, StreamEntry, Undo, WorkflowStatus
+from django_durable.models import Message, StepOutput, StreamEntry, Undo, WorkflowStatus
 from django_durable.models.about import is_about
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
@@ -38,6 +39,7 @@ from django_durable.payloads.row_keys import build_key, build_row_keys, expand_r
 from django_durable.runs import commands
 from django_durable.runs.caller_context import build_tenant_filter
 from django_durable.runs.conversion import iter_payload_tables
+from django_durable.runs.enqueue import DROPPED_ARGUMENTS
 from django_durable.runs.headers import read_row_keys
 from django_durable.runs.marks import build_publisher_mark
 
@@ -86,10 +88,12 @@ class RunsToErase:
         self.others = self._collect_dependents()  # other runs that depend on those in self.runs
 
         self._keep([run.pk for run in self.runs.values() if self._is_shared(run)], KeepReason.SHARED)
+        unfinished = [run for run in self.runs.values() if run.status in ACTIVE]
+        self._keep([run.pk for run in unfinished if SHARED_HEADER in run.headers], KeepReason.UNFINISHED)
         self._keep_needed([*self.kept, *self.others])
         self.spared = set(self.kept)  # To cancel one of these would harm someone else's work.
 
-        self._keep([run.pk for run in self.runs.values() if run.status in ACTIVE], KeepReason.UNFINISHED)
+        self._keep([run.pk for run in unfinished], KeepReason.UNFINISHED)
         self._keep([run.pk for run in self.runs.values() if _owes_undo(run)], KeepReason.UNDO_FAILED)
         self._keep_needed(self.kept)
 
@@ -238,6 +242,8 @@ class RunsToErase:
         for adapter in adapters:
             adapter.erase([self.runs[each] for each in ids])
         commands.delete(ids, using=self.using)
+        # Nothing says whose arguments these are.
+        Message.objects.using(self.using).filter(topic=DROPPED_ARGUMENTS, consumed_step=None).delete()
         steps = StepOutput.objects.using(self.using)
         parents = {self.runs[each].parent_id for each in ids}
         steps.filter(workflow_id__in=parents, child__in=ids).update(fingerprints=None)

@@ -7,6 +7,7 @@ confirmation pages and `--dry-run` call it in advance, so that they agree with t
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from datetime import datetime
 from enum import StrEnum
 from typing import Any, NamedTuple
 
@@ -14,11 +15,25 @@ from django.utils.translation import gettext_noop
 
 from django_durable.core.states import FINAL, LABELS, SOURCES, Status
 from django_durable.database import statements
+from django_durable.models.queue import DEFAULT_QUEUE
 from django_durable.payloads.model_references import SELECTION
+from django_durable.registry import workflows
 
 STAND_IN = "django_durable.deleted"  # names the placeholder row of a deleted run that is still executing
 CONTINUING = frozenset({"retry", "resume", "resume_stopped", "rewind"})
 STARTING_OVER = frozenset({"fork", "again", "rewind"})
+
+
+class Intent(NamedTuple):
+    """How the runs for a command were chosen, and where they should go."""
+
+    by_id: bool = False
+    as_interrupted: bool = False  # whether the filter for interrupted runs has found them
+    chosen_at: datetime | None = None
+    queue: str | None = None  # the queue to which a resume moves them
+
+
+BY_ID = Intent(by_id=True)
 
 
 class RunFacts(NamedTuple):
@@ -27,12 +42,24 @@ class RunFacts(NamedTuple):
     id: str
     name: str
     status: str
+    queue: str
+    completed_at: datetime | None
     follows: str | None  # the run whose undo or failure handler this is
     has_undo: bool
     undo_status: str | None  # None if no undo has been enqueued yet, or if it has been deleted
     awaits_turn: bool
     is_backing_off: bool
     has_changed_arguments: bool
+    is_interrupted: bool  # whether a task with at_most_once=True has begun, and hasn't ended by itself
+    # What a restart or a copy keeps; see kept_options.sql.
+    start: datetime | None
+    deadline: datetime | None
+    expires_at: datetime | None
+    was_late: bool  # whether its deadline or its expiry has cancelled it
+    is_overdue: bool  # whether one of them has passed without cancelling it
+    deduplication_id: str | None
+    call_hash: str | None
+    duplicate: str | None  # the unfinished run that has this id or hash, which may be the run itself
     # The remaining fields are loaded only for forking a run, rewinding it or starting it again.
     first_step_with_undo: int | None
     last_child_to_undo: int | None  # the last step that started a run whose undo has yet to succeed
@@ -67,6 +94,12 @@ class RefusalCause(StrEnum):
     AWAITS_TURN = "held"
     NOT_BACKING_OFF = "not_backing_off"
     SAME_ARGUMENTS = "same_arguments"
+    ENDED_AGAIN = "ended_again"
+    INTERRUPTED = "interrupted"
+    LATE = "late"
+    OVERDUE = "overdue"
+    DUPLICATE = "duplicate"
+    LEAVES_DUPLICATES = "leaves_duplicates"
 
 
 Refusal = Status | RefusalCause
@@ -130,10 +163,39 @@ WORDINGS = {
     RefusalCause.SAME_ARGUMENTS: Wording(
         gettext_noop("without changed arguments"), gettext_noop("it has not stopped at changed arguments")
     ),
+    RefusalCause.ENDED_AGAIN: Wording(
+        gettext_noop("ended again in the meantime"), gettext_noop("it has ended again since it was chosen")
+    ),
+    RefusalCause.INTERRUPTED: Wording(
+        gettext_noop("interrupted, to be named by id or with the filter for interrupted runs"),
+        gettext_noop(
+            "it was interrupted, and must not restart by accident. Check what it has done, and then name it "
+            "by its id"
+        ),
+    ),
+    RefusalCause.LATE: Wording(
+        gettext_noop("cancelled as too late, to be named by id"),
+        gettext_noop("it was cancelled as too late. If the work is still wanted, name it by its id"),
+    ),
+    RefusalCause.OVERDUE: Wording(
+        gettext_noop("past a deadline or an expiry"),
+        gettext_noop("its deadline or expiry has passed. If the work is still wanted, enqueue a new run"),
+    ),
+    RefusalCause.DUPLICATE: Wording(
+        gettext_noop("with an unfinished duplicate"),
+        gettext_noop("the unfinished run %(duplicate)s has its deduplication id. Wait for it, or cancel it"),
+    ),
+    RefusalCause.LEAVES_DUPLICATES: Wording(
+        gettext_noop("with a deduplication id"),
+        gettext_noop(
+            "its duplicates would go to another queue, and not find it. Change the queue in its decorator "
+            "first, or cancel it and enqueue a new run"
+        ),
+    ),
 }
 
 
-def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None:
+def find_refusal(verb: str, run: RunFacts, from_step: int = 1, intent: Intent = BY_ID) -> Refusal | None:
     """Return why the command `verb`, such as "cancel", may not be applied to the run, or None if it may.
 
     `from_step` is the first step that a fork or a rewind would repeat.
@@ -142,6 +204,9 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None
     if run.status not in SOURCES[verb] and not (verb == "postpone" and run.is_backing_off):
         return Status(run.status)
     copies = verb in ("fork", "again")
+    restarts = verb in CONTINUING and run.status in FINAL
+    repeats = restarts or copies
+    moves = intent.queue not in (None, run.queue)
     obstacles = {
         RefusalCause.DELETED: run.name == STAND_IN,
         # The run would rely on effects that no longer exist.
@@ -157,24 +222,67 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None
         RefusalCause.AWAITS_TURN: verb in ("start_now", "retry_now") and run.awaits_turn,
         RefusalCause.NOT_BACKING_OFF: verb == "retry_now" and not run.is_backing_off,
         RefusalCause.SAME_ARGUMENTS: verb == "accept" and not run.has_changed_arguments,
+        # One command must not restart a run twice, as a child in one batch and by itself in another.
+        RefusalCause.ENDED_AGAIN: restarts and _has_ended_since(run, intent.chosen_at),
+        RefusalCause.OVERDUE: repeats and run.is_overdue,
+        RefusalCause.LATE: repeats and run.was_late and not intent.by_id,
+        RefusalCause.INTERRUPTED: repeats
+        and run.is_interrupted
+        and not (intent.by_id or intent.as_interrupted),
+        RefusalCause.DUPLICATE: run.duplicate is not None and _takes_id(verb, run, intent),
+        RefusalCause.LEAVES_DUPLICATES: moves
+        and run.deduplication_id
+        and intent.queue != _get_own_queue(run),
     }
     return next((obstacle for obstacle, applies in obstacles.items() if applies), None)
 
 
-def read_facts(ids: Sequence[str], using: str, *, starts_over: bool = False) -> Iterator[RunFacts]:
+def _has_ended_since(run: RunFacts, moment: datetime | None) -> bool:
+    return moment is not None and run.completed_at is not None and run.completed_at > moment
+
+
+def _takes_id(verb: str, run: RunFacts, intent: Intent) -> bool:
+    """Return whether a command needs the run's deduplication id to be free. "Run again" may change the id."""
+    is_arriving = run.status in FINAL or intent.queue not in (None, run.queue)
+    return run.deduplication_id is not None and (verb == "fork" or (verb in CONTINUING and is_arriving))
+
+
+def _get_own_queue(run: RunFacts) -> str | None:
+    """Return the queue that the decorator of a run names, or None if this process lacks its code."""
+    return (workflows.get(run.name).queue or DEFAULT_QUEUE) if workflows.knows(run.name) else None
+
+
+def read_facts(
+    ids: Sequence[str], using: str, *, starts_over: bool = False, queue: str | None = None
+) -> Iterator[RunFacts]:
     """For each of these runs that exists, yield the facts that decide which commands it allows.
 
     With `starts_over=True`, also load the fields that are needed to fork, rewind or restart a run.
     """
     if storable := list(filter(statements.is_storable, ids)):
-        params = {"ids": statements.text_array(storable), "starts_over": starts_over, "selection": SELECTION}
-        yield from map(RunFacts._make, statements.fetch("select_run_facts", params, using))
+        params = {"starts_over": starts_over, "selection": SELECTION, "queue": queue}
+        rows = statements.fetch("select_run_facts", {"ids": statements.text_array(storable), **params}, using)
+        yield from map(RunFacts._make, rows)
 
 
-def find_refusals(verb: str, ids: Sequence[str], using: str, from_step: int = 1) -> dict[str, Refusal | None]:
-    """Return {run id: why it refuses a command such as "cancel", or None if it allows the command}."""
-    runs = read_facts(ids, using, starts_over=verb in STARTING_OVER)
-    return {run.id: find_refusal(verb, run, from_step) for run in runs}
+def find_refusals(
+    verb: str, ids: Sequence[str], using: str, from_step: int = 1, intent: Intent = BY_ID
+) -> dict[str, Refusal | None]:
+    """Return {run id: why it refuses a command such as "cancel", or None if it allows the command}.
+
+    Of several runs that are duplicates of each other, only the first is allowed to start again.
+    """
+    facts = read_facts(ids, using, starts_over=verb in STARTING_OVER, queue=intent.queue)
+    runs = {run.id: run for run in facts}
+    found: dict[str, Refusal | None] = {}
+    holders: dict[tuple[str, str | None], str] = {}
+    for run in (runs[each] for each in dict.fromkeys(ids) if each in runs):
+        found[run.id] = find_refusal(verb, run, from_step, intent)
+        if found[run.id] is None and _takes_id(verb, run, intent):
+            key = intent.queue or run.queue, run.call_hash or run.deduplication_id
+            if holders.setdefault(key, run.id) != run.id:
+                found[run.id] = RefusalCause.DUPLICATE
+    return found
 
 
 def summarize(counts: Mapping[Any, int], translate: Callable[[str], str] = str) -> str:
@@ -189,5 +297,5 @@ def explain(refusal: Refusal, run: RunFacts, translate: Callable[[str], str] = s
     if isinstance(refusal, Status):
         text = translate(gettext_noop("its status is %(label)s (%(status)s)"))
         return text % {"label": translate(LABELS[refusal]).lower(), "status": refusal}
-    steps = {"step": run.first_step_with_undo, "child": run.last_child_to_undo}
-    return translate(WORDINGS[refusal].reason) % steps
+    values = {"step": run.first_step_with_undo, "child": run.last_child_to_undo, "duplicate": run.duplicate}
+    return translate(WORDINGS[refusal].reason) % values

@@ -39,6 +39,7 @@ from django_durable.admin.runs import detail, steps
 from django_durable.admin.runs.timeline import FULL_WIDTH, TimeRange, TimeScale
 from django_durable.inspection import history
 from django_durable.models import Executor, Limit, Message, Queue, WorkflowStatus
+from django_durable.runs.enqueue import DROPPED_ARGUMENTS
 from django_durable.testing import drain, shift
 from tests.admin.runs import altered, back_off, call_step, claim, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
@@ -351,9 +352,12 @@ class TestEventsStreamsAndMessages:
         drain()
         assert shown(admin_client, run)["unread"] == []
 
-    def test_the_page_shows_the_ignored_arguments_of_a_duplicate_enqueue_once(self, admin_client):
-        for number in (1, 2, 2, 1):
-            run = echo.using(id="order-1").enqueue(number)
+    def test_the_page_shows_the_ignored_arguments_that_an_earlier_release_has_stored(self, admin_client):
+        run = echo.enqueue(1)
+        payload = '{"args": [2], "kwargs": {}}'
+        Message.objects.create(
+            workflow_id=run.id, topic=DROPPED_ARGUMENTS, payload=payload, sent_at=run.record.created_at
+        )
         (dropped,) = shown(admin_client, run)["unread"]
         assert "a later call" in dropped.what
         assert dropped.text == "args[0] = 2"

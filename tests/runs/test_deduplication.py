@@ -9,7 +9,7 @@ from django.db.models.functions import Now
 
 from django_durable import Cancel, Snooze, Status, control, step, workflow
 from django_durable.database import statements
-from django_durable.exceptions import Deduplicated
+from django_durable.exceptions import Deduplicated, TransitionRefused
 from django_durable.models import WorkflowStatus
 from django_durable.runs.enqueue import find_existing
 from tests.factories import QueueFactory
@@ -221,9 +221,12 @@ def test_a_deduplication_id_is_released_however_its_run_ends(drain, end):
     assert once.enqueue().id != run.id
 
 
-def test_a_resumed_or_retried_run_does_not_regain_its_deduplication_id(drain):
+def test_a_run_is_resumed_only_once_its_duplicate_has_ended(drain):
     cancelled = cancel_in_line(drain)
     other = once.enqueue()
+    with pytest.raises(TransitionRefused, match=other.id):
+        cancelled.resume()
+    drain()
     cancelled.resume()
     drain()
     assert (cancelled.record.status, other.record.status) == (Status.SUCCESS, Status.SUCCESS)
@@ -241,23 +244,19 @@ def test_a_run_of_an_old_app_version_keeps_its_deduplication_id_until_it_is_canc
 
 def test_a_run_cannot_move_to_a_queue_where_its_deduplication_id_is_in_use():
     other = QueueFactory.create().name
-    holder = once.using(queue=other).enqueue()
-    run, free = once.enqueue(), echo.enqueue()
-    for ids in ([run.id], [free.id, run.id]):
-        with pytest.raises(Deduplicated) as refused:
-            control.resume(ids, queue=other)
-        assert (refused.value.workflow_id, refused.value.queue) == (holder.id, other)
-    assert [each.record.queue for each in (run, free)] == ["default", "default"]
+    holder = once.enqueue()
+    run, free = once.using(queue=other).enqueue(), echo.using(queue=other).enqueue()
+    with pytest.raises(TransitionRefused, match=holder.id):
+        run.resume(queue="default")
+    assert control.resume([run.id, free.id], queue="default") == [free.id]
+    assert run.record.queue == other
     holder.cancel()
-    assert control.resume([run.id, free.id], queue=other) == [run.id, free.id]
+    assert control.resume([run.id, free.id], queue="default") == [run.id, free.id]
 
 
 def test_runs_with_the_same_deduplication_id_cannot_move_to_the_same_queue():
-    one, other, target = (QueueFactory.create().name for _ in range(3))
-    runs = [once.using(queue=queue).enqueue().id for queue in (one, other)]
-    with pytest.raises(Deduplicated):
-        control.resume(runs, queue=target)
-    assert control.resume(runs[0], queue=target) == [runs[0]]
+    runs = [once.using(queue=QueueFactory.create().name).enqueue().id for _ in range(2)]
+    assert control.resume(runs, queue="default") == [runs[0]]
 
 
 def test_enqueue_retries_whenever_the_conflicting_duplicate_has_ended_in_the_meantime(monkeypatch):

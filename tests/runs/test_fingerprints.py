@@ -166,16 +166,16 @@ def test_a_replay_after_a_deploy_does_not_stop_at_unchanged_arguments(deploy):
 
 @pytest.mark.parametrize("get_value", [lambda: "Ada", lambda: Ledger.objects.get()], ids=["JSON", "row"])
 @pytest.mark.parametrize(
-    "options", [{"unique": True}, {"unique": "{value}"}, {"unique": True, "on_duplicate": "follow"}], ids=str
+    "options", [{"unique": True}, {"unique": "{name}"}, {"unique": True, "on_duplicate": "follow"}], ids=str
 )
 def test_a_unique_task_is_deduplicated_against_a_call_enqueued_before_a_deploy(
     deploy, declare, get_value, options
 ):
-    job = declare(lambda value: None, **options)
-    first = job.enqueue(get_value())
+    job = declare(lambda value, name: None, **options)
+    first = job.enqueue(get_value(), "Ada")
     deploy()
-    assert job.enqueue(get_value()).id == job.enqueue(value=get_value()).id == first.id
-    assert job.enqueue("Grace").id != first.id
+    assert job.enqueue(get_value(), "Ada").id == job.enqueue(value=get_value(), name="Ada").id == first.id
+    assert job.enqueue("Grace", "Grace").id != first.id
 
 
 def test_on_duplicate_follow_waits_for_a_duplicate_task_that_started_before_a_deploy(deploy, declare):

@@ -5,12 +5,14 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from django.utils.functional import SimpleLazyObject
 
-from django_durable import schedules, workflow
+from django_durable import continue_as_new, enqueue_by_name, recv, schedules, send, step, workflow
 from django_durable.exceptions import InvalidOption
-from django_durable.models import WorkflowStatus
+from django_durable.models import Limit, Turn, WorkflowStatus
 from django_durable.testing import drain
 from tests.support.worker_jobs import fire_schedules
+from tests.testapp.models import Customer, Order
 
 pytestmark = pytest.mark.django_db
 
@@ -75,3 +77,93 @@ def test_a_key_template_with_an_unknown_argument_is_rejected_at_declaration(key,
 
         @workflow(limit_key=key)
         def bill(account_id): ...
+
+
+class TestInstances:
+    @pytest.mark.parametrize(
+        ("key", "wrap"),
+        [
+            ("{value}", lambda order: order),
+            ("{value!r}", lambda order: order),
+            ("{value.customer}", lambda order: order),
+            ("{value}", lambda order: [order]),
+            ("{value[order]}", lambda order: {"order": order}),
+            ("{value}", lambda order: SimpleLazyObject(lambda: order)),
+        ],
+    )
+    def test_a_key_is_not_made_from_the_text_of_an_instance(self, key, wrap):
+        @workflow(limit_key=key)
+        def ship(value): ...
+
+        with pytest.raises(InvalidOption, match=r"\.pk}"):
+            ship.enqueue(wrap(Order.objects.create(customer=Customer.objects.create())))
+
+    def test_neither_is_that_of_a_step(self):
+        @workflow
+        def sync(customer):
+            step(name="push", limit_key="customer:{customer}")(lambda customer: None)(customer)
+
+        run = sync.enqueue(Customer.objects.create())
+        drain()
+        with pytest.raises(InvalidOption, match=r"\{customer\.pk}"):
+            run.result()
+
+
+class TestNewArguments:
+    @pytest.fixture
+    def orders(self):
+        return [Order.objects.create(customer=Customer.objects.create()) for _ in range(2)]
+
+    @pytest.fixture
+    def outbox(self):
+        @step(atomic=True)
+        def post(order):
+            order.delete()
+            return Order.objects.first()
+
+        @workflow(limit_key="customer:{order.customer_id}")
+        def outbox(order):
+            if following := post(order):
+                continue_as_new(following)
+
+        return outbox
+
+    @pytest.mark.parametrize("way", ["enqueue", "enqueue_many", "by_name"])
+    def test_a_new_round_gets_its_key_although_the_old_row_is_gone(self, outbox, orders, way):
+        key = f"customer:{orders[1].customer_id}"
+        Limit.objects.hold(key, until=3600)
+        if way == "enqueue_many":
+            outbox.enqueue_many([((orders[0],), {})])
+        elif way == "by_name":
+            enqueue_by_name(outbox.name, orders[0])
+        else:
+            outbox.enqueue(orders[0])
+        drain()
+        assert (keys(), Order.objects.count()) == ([(key, None)], 1)
+
+    def test_a_key_from_using_stays_even_if_it_equals_the_decorators(self, outbox, orders):
+        key = f"customer:{orders[0].customer_id}"
+        outbox.using(limit_key=key).enqueue(orders[0])
+        drain()
+        assert (keys(), Order.objects.count()) == ([(key, None)], 0)
+
+    def test_an_ordered_run_goes_to_the_back_of_its_new_line(self):
+        posted = []
+
+        @workflow(limit_key="customer:{customer}", ordered=True)
+        def post(customer, name, later=()):
+            if name == "waiting":
+                recv("go")
+            step(name="post")(lambda: posted.append((customer, name)))()
+            if later:
+                continue_as_new(later[0], name, later[1:])
+
+        waiting = post.enqueue(2, "waiting")
+        post.enqueue(1, "moving", [2, 1])
+        post.enqueue(1, "next")
+        drain()
+        assert posted == [(1, "moving"), (1, "next")]
+        send(waiting, None, "go")
+        drain()
+        assert posted[2:] == [(2, "waiting"), (2, "moving"), (1, "moving")]
+        assert not Turn.objects.exists()

@@ -59,6 +59,7 @@ SUPPORTED = {way.name: set(list_options(way)) for way in CreatedVia}
 SUPPORTED |= {
     "ENQUEUE_MANY": SUPPORTED["ENQUEUE"] - {"id", "deduplication_id", "on_duplicate"},
     "DEBOUNCE": SUPPORTED["ENQUEUE"] - {"deduplication_id", "on_duplicate", "delay", "run_at", "ordered"},
+    "BY_NAME": SUPPORTED["DECORATOR"],
     "CHILD": SUPPORTED["ENQUEUE"],
     "COMMAND": SUPPORTED["DECORATOR"] | {"id", "delay"},
     "FORK": SUPPORTED["AGAIN"],
@@ -103,6 +104,8 @@ def start(way, options, client):
         schedules.set("daily", enqueuer, every=DAY)
         return schedules.run_now("daily").id
     run = enqueuer.enqueue()
+    if way in ("FORK", "AGAIN"):
+        run.cancel()  # An unfinished run keeps its deduplication id to itself.
     if way == "FORK":
         return run.fork().id
     if way == "AGAIN":

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
 from django_durable import Status, control
@@ -78,7 +80,8 @@ def test_a_cancelled_run_releases_its_claim_and_deduplication_id_once_its_code_s
 
 @pytest.mark.parametrize("status", [Status.CANCELLED, PARKED])
 def test_resuming_a_run_resets_its_counters_and_keeps_its_steps(drain, status):
-    run = one(status, claims=102, attempt=3, error="{}", deadline="2020-01-01T00:00:00Z", seq=0)
+    timed_out = {"timeout": timedelta(hours=1), "deadline": "2020-01-01T00:00:00Z"}
+    run = one(status, claims=102, attempt=3, error="{}", seq=0, **timed_out)
     StepFactory.create(workflow=run, step=1)
     StepFactory.create(workflow=run, step=2, output=None, error="{}")
     control.handle(run.id).resume()

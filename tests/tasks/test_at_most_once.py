@@ -18,7 +18,7 @@ from django_durable import (
     step,
     workflow,
 )
-from django_durable.exceptions import Snooze, TaskInterrupted
+from django_durable.exceptions import Fail, Snooze, TaskInterrupted, TransitionRefused
 from django_durable.management.base import DurableCommand
 from django_durable.models import Queue
 from django_durable.runs.ownership import Witnesses
@@ -37,6 +37,7 @@ commits = pytest.mark.django_db(transaction=True)
 
 BACKEND = "django_durable.tasks.DurableBackend"
 DAY = 86_400
+RUNS = "/admin/durable/workflowstatus/"
 
 
 class Work:
@@ -125,20 +126,85 @@ def cancel_while_running(enqueue_as):
     return run, work
 
 
-@pytest.mark.parametrize(
-    ("name", "stop"), [("retry", interrupt), ("retry_now", fail_once), ("resume", cancel_while_running)]
-)
+@pytest.mark.parametrize(("name", "stop"), [("retry", interrupt), ("retry_now", fail_once)])
 def test_the_admin_warns_that_a_task_starts_again_and_then_starts_it(admin_client, enqueue_as, name, stop):
     run, work = stop(enqueue_as)
-    question = f"/admin/durable/workflowstatus/ask/{name}/?queue=default"
+    question = f"{RUNS}ask/{name}/?{'interrupted=1' if stop is interrupt else 'queue=default'}"
     assert "first line" in admin_client.get(question).text
     admin_client.post(question)
     drain()
     assert (run.status, work.starts) == (Status.SUCCEEDED, 2)
 
 
+class TestNaming:
+    @pytest.mark.parametrize(
+        ("verb", "stop"),
+        [("retry", interrupt), ("resume", cancel_while_running), ("rewind", interrupt), ("fork", interrupt)],
+    )
+    def test_filters_and_selections_skip_it_and_say_so(self, admin_client, enqueue_as, verb, stop):
+        run, work = stop(enqueue_as)
+        by_command = command(verb, f"--name={run.record.name}", *["--to-step=1"] * (verb == "rewind"))
+        question = f"{RUNS}ask/{verb}/?name={run.record.name}"
+        pages = [admin_client.get(question), admin_client.post(question, {"from_step": 1}, follow=True)]
+        if verb in ("retry", "resume"):
+            selected = {"action": verb, "_selected_action": [run.id]}
+            pages.append(admin_client.post(RUNS, selected, follow=True))
+        with pytest.raises(TransitionRefused, match="name it by its id"):
+            getattr(control, verb)(control.list_workflows(name=run.record.name))
+        drain()
+        assert work.starts == 1
+        assert all("1 interrupted" in text for text in [by_command, *(page.text for page in pages)])
+
+    def test_a_listing_retries_only_the_tasks_that_raised_their_own_error(self, enqueue_as, caplog):
+        cut_off, _work = interrupt(enqueue_as)
+        raised = enqueue_as("once", Work(raises(Fail("declined"))))
+        drain()
+        assert control.retry(control.list_workflows(status="failed")) == [raised.id]
+        assert f"not restarted, such as {cut_off.id!r}" in caplog.text
+
+    @pytest.mark.parametrize(
+        "retry",
+        [
+            lambda run: command("retry", run.id),
+            lambda run: command("retry", run.id, "another"),
+            lambda run: command("retry", "--interrupted"),
+            lambda run: control.retry(control.list_workflows(was_interrupted=True)),
+        ],
+    )
+    def test_its_id_or_the_filter_for_interrupted_runs_names_it(self, enqueue_as, retry):
+        run, work = interrupt(enqueue_as)
+        retry(run)
+        drain()
+        assert (run.status, work.starts) == (Status.SUCCEEDED, 2)
+
+    @pytest.mark.parametrize(("filters", "starts"), [("status=ERROR", 1), ("interrupted=1", 2)])
+    def test_a_change_in_the_background_has_the_same_rule(
+        self, admin_client, enqueue_as, monkeypatch, filters, starts
+    ):
+        monkeypatch.setattr("django_durable.admin.runs.bulk.AT_ONCE", 0)
+        _run, work = interrupt(enqueue_as)
+        admin_client.post(f"{RUNS}ask/retry/?{filters}")
+        drain()
+        assert work.starts == starts
+
+    @pytest.mark.parametrize(("verb", "stop"), [("retry", interrupt), ("resume", cancel_while_running)])
+    def test_its_button_asks_first(self, admin_client, enqueue_as, verb, stop):
+        run, work = stop(enqueue_as)
+        button = f"{RUNS}{run.id}/do/{verb}/"
+        for page in (RUNS, f"{RUNS}{run.id}/change/"):
+            assert f'href="{button}' in admin_client.get(page).text
+        for question in (admin_client.get(button), admin_client.post(button)):
+            assert "can happen twice" in question.text
+        drain()
+        assert work.starts == 1
+        admin_client.post(button, {"confirmed": "yes"})
+        drain()
+        assert (run.status, work.starts) == (Status.SUCCEEDED, 2)
+
+
 def test_the_terminal_warns_that_a_task_starts_again_when_it_asks_whether_to_resume(enqueue_as, monkeypatch):
-    run, _work = cancel_while_running(enqueue_as)
+    run = enqueue_as("ordinary", Work())
+    run.cancel()
     control.pause("default")
     monkeypatch.setattr(DurableCommand, "_has_terminal", True)
     monkeypatch.setattr("sys.stdin", StringIO("y\n"))
@@ -281,7 +347,7 @@ class TestAsChild:
         return interrupted.functions["pay"]
 
     @pytest.mark.parametrize("depth", [1, 2])
-    def test_only_a_manual_retry_of_an_ancestor_repeats_the_task(self, interrupted, work, depth):
+    def test_no_retry_of_an_ancestor_repeats_an_interrupted_task(self, interrupted, work, depth):
         @workflow(name="parent", max_attempts=3 if depth == 1 else 1)
         def parent():
             return gather(interrupted.once.enqueue("pay"))[0]
@@ -295,6 +361,24 @@ class TestAsChild:
         assert (run.status, run.record.attempt, work.starts) == (Status.FAILED, 3, 1)
         run.retry()
         advance(DAY)
+        assert (run.status, work.starts) == (Status.FAILED, 1)
+        command("retry", "--interrupted")
+        run.retry()
+        advance(DAY)
+        assert (run.result_now, work.starts) == ("done", 2)
+
+    def test_only_a_manual_retry_of_its_parent_repeats_a_task_that_has_raised(self, interrupted):
+        work = interrupted.functions["pay"] = Work(raises(ValueError()))
+
+        @workflow(name="parent", max_attempts=3)
+        def parent():
+            return gather(interrupted.once.using(max_attempts=1).enqueue("pay"))[0]
+
+        run = parent.enqueue()
+        advance(DAY)
+        assert (run.status, work.starts) == (Status.FAILED, 1)
+        run.retry()
+        drain()
         assert (run.result_now, work.starts) == ("done", 2)
 
     def test_an_automatic_retry_does_not_repeat_a_task_that_its_parent_had_stopped_awaiting(

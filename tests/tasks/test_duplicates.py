@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import workflow
-from django_durable.exceptions import Deduplicated
+from django_durable import Options, enqueue_by_name, retrieve, workflow
+from django_durable.exceptions import Deduplicated, InvalidOption, TransitionRefused
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.support.turns import claim, claim_only
@@ -40,6 +40,42 @@ def test_a_unique_task_can_enqueue_itself_only_with_on_duplicate_follow(jobs, po
         drain()
         shift(61)
     assert WorkflowStatus.objects.exclude(status="ERROR").count() == runs
+
+
+def test_a_unique_task_that_enqueues_itself_has_to_say_what_should_happen(jobs):
+    result = jobs.poll.enqueue(None)
+    drain()
+    with pytest.raises(InvalidOption, match='on_duplicate="follow"'):
+        retrieve(result.id).result()
+
+
+def test_a_call_by_name_is_a_duplicate_of_an_equal_call(jobs):
+    first = enqueue_by_name(jobs.index.module_path, words=["a"])
+    assert jobs.index.enqueue(["a"]).id == enqueue_by_name(jobs.index.module_path, ["a"]).id == first.id
+    own_key = Options(deduplication_id="own", priority=5)
+    assert enqueue_by_name(jobs.index.module_path, ["a"], options=own_key).record.priority == 5
+
+
+@pytest.mark.parametrize("unique", [True, "{region}", "fixed"])
+def test_a_copy_with_other_arguments_is_a_duplicate_of_the_calls_with_those(jobs, admin_client, unique):
+    bill = jobs.bill.using(unique=unique, limit_key="region:{region}")
+    original = bill.enqueue(7)
+    drain()
+    admin_client.post(
+        f"/admin/durable/workflowstatus/{original.id}/again/", {"arguments": '{"args": [8, "us"]}'}
+    )
+    copy = WorkflowStatus.objects.active().get()
+    assert (bill.enqueue(8, region="us").id, copy.limit_key) == (copy.pk, "region:us")
+    assert (bill.enqueue(7).id == copy.pk) == (unique == "fixed")
+
+
+def test_a_call_that_failed_under_an_earlier_release_is_not_retried_beside_an_equal_one(jobs):
+    failed = retrieve(jobs.index.enqueue(None).id)
+    drain()
+    WorkflowStatus.objects.update(former_deduplication_id=None)
+    newer = jobs.index.enqueue(None)
+    with pytest.raises(TransitionRefused, match=newer.id):
+        failed.retry()
 
 
 def test_on_duplicate_follow_treats_positional_and_keyword_arguments_as_equal(jobs):

@@ -67,6 +67,8 @@ def miss(hours):
 @pytest.mark.parametrize("options", [*UNIQUE, {"unique": True, "on_duplicate": "follow"}], ids=str)
 def test_a_call_joins_the_run_that_waits_under_the_former_name(deploy, options, is_row):
     key = Group.objects.create(name="sales") if is_row else 7
+    if is_row and options["unique"] == "{key}":
+        key = key.pk  # A key can't be made from an instance.
     first = deploy("export", **options).enqueue(key)
     renamed = deploy("write_export", **options)
     assert renamed.enqueue(key).id == first.id != renamed.enqueue(8).id

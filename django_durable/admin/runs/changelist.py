@@ -419,7 +419,7 @@ class ListRows:
         if command is None or not command.allows(facts):
             return ""
         address = self.links.to("workflowstatus", run.pk, command.name, page="do", list=self.query)
-        if command.asks:
+        if command.asks_about(facts):
             return _render_link_button(address, f"{self.name_command(command.name)}…", run)
         button = (
             '<button class="durable-button durable-small" formaction="{0}" aria-label="{1} {2}">{1}</button>'

@@ -245,7 +245,8 @@ def _check_backend(app: Any) -> Iterator[CheckMessage]:
         return
     yield Warning(
         f"{source} selects another result backend. With it, a chord may never send its body if a member is "
-        "repeated after a crash or retried by an operator, and get() inside atomic() waits until its timeout.",
+        "repeated after a crash or retried by an operator, and get() inside atomic() waits until its "
+        "timeout.",
         f"Use {BACKEND!r}. If your application reads the other backend's rows, keep it and silence this.",
         id="durable.W033",
     )

@@ -37,6 +37,7 @@ from django_durable.runs import commands, refusals
 from django_durable.runs.bulk import BatchResult, apply_to_batch
 from django_durable.runs.reasons.causes import Reason, format_error_type
 from django_durable.runs.reasons.waiting import reasons_in_brief
+from django_durable.runs.refusals import Intent
 from django_durable.runs.tasks import TASKS_START_AGAIN
 from django_durable.workflows.calls.base import find_database
 
@@ -160,7 +161,7 @@ class Command(DurableCommand):
         changed = failed = 0
         with ProgressBar(len(chosen.ids), self.stderr) as progress:
             for ids, alias in chosen.batches():
-                result = _change_batch(verb, ids, alias, options)
+                result = _change_batch(verb, ids, alias, options, chosen.intent)
                 if options["ids"] and verb == "fork" and result.returned:
                     self.stdout.write("\n".join(map(printable, result.returned)))
                 changed += len(result.returned)
@@ -184,12 +185,16 @@ class Command(DurableCommand):
         self.stdout.write(f"{printable(run.pk)}: {printable(run.name)}, {status}")
 
 
-def _change_batch(verb: str, ids: list[str], using: str, options: dict[str, Any]) -> BatchResult:
+def _change_batch(
+    verb: str, ids: list[str], using: str, options: dict[str, Any], intent: Intent
+) -> BatchResult:
     more = {name: options[name] for name in PARAMETERS.get(verb, ())}
     if len(options["ids"]) == 1:  # A user who names one run gets the full reason if it can't be changed.
         return BatchResult(
             getattr(control, "accept_arguments" if verb == "accept" else verb)(ids, **more), []
         )
+    if verb in ("resume", "retry", "rewind", "fork"):
+        more["intent"] = intent
     command = getattr(commands, verb)
     return apply_to_batch(verb, lambda part: command(part, using=using, **more).changed, ids, using)
 

@@ -25,6 +25,7 @@ from django_durable.models import StreamEntry
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
 from django_durable.runs.fingerprints import dump_call, hash_text, normalize_rows
+from django_durable.runs.tenant_keys import find_tenant
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.old_tasks import EarlierCalls
 from django_durable.workflows.runtime.context import WorkflowContext
@@ -58,11 +59,11 @@ class TaskEffects:
         self._store_salt()
         # A renamed workflow keeps its ids.
         first_name = next(iter(workflows.get(name).aliases), name) if name in workflows else name
-        ids = []
+        ids, tenant = [], find_tenant()
         for call in calls:
             text = _dump(call)
             earlier = None if text is None else self._earlier.find_run(name, text)
-            ids.append(earlier or self._identify(first_name, _normalize(call, text)))
+            ids.append(earlier or self._identify([first_name, tenant], _normalize(call, text)))
         return ids
 
     def identify_messages(

@@ -15,11 +15,11 @@ from django.db.models import Model
 
 from django_durable.database import tenants
 from django_durable.database.retry import retry_on_outage
+from django_durable.payloads.instance_search import is_saved
 from django_durable.payloads.lazy_instances import CACHED_PROPERTIES
 from django_durable.payloads.model_rows import fetch_rows, find_primary, list_key_names
 from django_durable.payloads.outlines import SCALARS
 from django_durable.workflows.instances.loading import list_schemas
-from django_durable.workflows.instances.search import is_saved
 
 
 class Baseline:

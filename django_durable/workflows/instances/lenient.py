@@ -14,9 +14,9 @@ from weakref import ref
 from django.db.models import Model
 from django.db.models.signals import post_init
 
+from django_durable.payloads.instance_search import find_instances, is_saved, list_loaded
 from django_durable.payloads.lazy_instances import Reference, borrowers, owner_here
 from django_durable.workflows.instances.changes import Baseline, reload_in_place
-from django_durable.workflows.instances.search import find_instances, is_saved, list_loaded
 
 MAX_RELOADED = 200  # how many of the function's latest instances follow their rows, besides a step's own
 

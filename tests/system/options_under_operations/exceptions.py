@@ -44,7 +44,6 @@ class Cells(NamedTuple):
 
 
 UNIQUE = "unique unique_template deduplication_id"
-EXPIRY = "expires_in expires_at deadline"
 START_TIME = "delay run_at"
 CONTEXT = "language zone tenant"
 DECORATOR = "queue priority timeout max_attempts limit_key partition_key ordered unique unique_template"
@@ -72,34 +71,13 @@ EXCEPTIONS = [
     Cells(REFUSED, "follow", "ordered on_conflict"),
     Cells(REFUSED, "failure_handler", "limit_key partition_key ordered about"),
     Cells(REFUSED, "retry", "undo"),
+    Cells(REFUSED, "move move_between_attempts", UNIQUE),
     Cells(
         DROPPED,
-        "retry resume rewind export_and_import fork fork_before_start run_again",
-        f"{UNIQUE} {EXPIRY}",
-        'Retrying, resuming, rewinding or forking an ended run, importing, and "Run again…"',
-        "First check that the work is still wanted, and that no duplicate has been enqueued since.",
-    ),
-    Cells(
-        DROPPED,
-        "fork_before_start",
-        START_TIME,
-        'Forking a delayed run, and "Run again…"',
-        "The copy starts at once. Enqueue a new run instead, or use `set_delay()` on the original.",
-    ),
-    Cells(
-        DROPPED,
-        "resume_after_postponed_retry",
-        "delay",
-        "Cancelling and resuming a run that has started before",
-        "It starts at once. To prevent that, resume it and call `set_delay()` in one transaction.",
-        label="the time from `set_delay()` or `Snooze`",
-    ),
-    Cells(
-        DROPPED,
-        "move move_between_attempts",
-        UNIQUE,
-        "Moving a run to another queue",
-        "Duplicates are found within one queue, so send new calls to the new queue too.",
+        "retry rewind fork run_again",
+        "expires_in expires_at",
+        "Restarting or copying a run that has started",
+        "It has met its expiry. To limit every start, give a workflow a `deadline`.",
     ),
     Cells(
         DROPPED,
@@ -108,14 +86,6 @@ EXCEPTIONS = [
         "Changing the decorator",
         "Existing runs keep the earlier values. If that matters, cancel them and enqueue new ones.",
         task_rows="expires_in",
-    ),
-    Cells(
-        DROPPED,
-        "by_name",
-        DECORATOR,
-        "`enqueue_by_name()`",
-        "It ignores these options of the decorator. Pass them in `options`.",
-        task_rows="follow replace expires_in",
     ),
     Cells(
         DROPPED,
@@ -133,10 +103,10 @@ EXCEPTIONS = [
     ),
     Cells(
         DROPPED,
-        "follow_for_another_row",
+        "follow follow_for_another_row debounce debounce_after_rename",
         "about about_in_using",
-        'A call that merges under `"follow"` or `debounce()`',
-        "The run is linked only to the latest call's rows. Don't link a run that several rows share.",
+        'A call about other rows that merges under `"follow"` or `debounce()`',
+        "The run is listed only with the latest call's rows, and deleting a row no longer cancels it.",
     ),
     Cells(
         DROPPED,
@@ -144,13 +114,6 @@ EXCEPTIONS = [
         START_TIME,
         'A call that merges under `"follow"`',
         "The waiting run keeps its start time. To postpone it with each call, use `debounce()`.",
-    ),
-    Cells(
-        DROPPED,
-        "continue_with_new_arguments",
-        "ordered",
-        "`continue_as_new()` with arguments for another limit key",
-        "An ordered run keeps its key and its turn. Enqueue a new run instead.",
     ),
 ]
 

@@ -192,7 +192,7 @@ def list_explicit_options(case):
     return case.using | {name: value for name, value in case.needs.items() if name == "max_attempts"}
 
 
-@operation(covers=["BY_NAME"], kinds=OWN, accepts=NAMES)
+@operation(kinds=OWN, accepts=NAMES)
 def by_name(case):
     given = list_explicit_options(case)
     times = {name: to_time(given[name]) for name in ("run_at", "expires_at", "deadline") if name in given}

@@ -9,8 +9,12 @@ from dataclasses import dataclass
 
 from django.core.management import call_command
 from django.db import connection
+from django.utils import timezone
 
 from django_durable import Fail, control, recv, schedules, send, set_event, step, workflow, write_stream
+from django_durable.models import Message
+from django_durable.payloads import serializer
+from django_durable.runs.enqueue import DROPPED_ARGUMENTS
 from django_durable.tasks import task
 from tests.system.options_under_operations.case import DAY, HOUR, in_context
 from tests.system.options_under_operations.operations import RUNS_URL
@@ -135,8 +139,13 @@ def create_runs(client, person):
     """Create runs in every status, all of them about `person`."""
     paying = pay.using(id="paid", about=person)
     paying.enqueue(mark("argument"), details=account("keyword argument"))
-    paying.enqueue(mark("ignored argument"))
-    paying.enqueue(mark("long ignored argument"), details="x" * 30_000)
+    Message.objects.create(  # as 0.11.0 has stored it
+        workflow_id="paid",
+        topic=DROPPED_ARGUMENTS,
+        payload=serializer.encode_call((mark("ignored argument"),), {}),
+        serialization=serializer.own().tag,
+        sent_at=timezone.now(),
+    )
     send("paid", account("message"), "advice")
     send("paid", account("unread message"), "other")
     for job in (wait_for_retry, give_up, decline, decline_later):

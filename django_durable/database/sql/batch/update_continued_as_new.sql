@@ -4,7 +4,8 @@
 -- The header `restarted_at` tells retention which children belong to earlier rounds, and `earlier_usage` lets
 -- agents add to what those rounds have used.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_message_step, durable_message_pkey,
---              durable_stream_round, durable_event_round, durable_event_history_pkey, durable_undo_of_run
+--              durable_stream_round, durable_event_round, durable_event_history_pkey, durable_undo_of_run,
+--              durable_turn_pkey
 --   planner    no sorts
 --   locks      the rows it writes
 --   returns    the run's id
@@ -12,7 +13,7 @@
 -- Parameters:
 --   input, serialization      the new arguments, and their format
 --   limit_key, partition_key  the keys for those arguments
---   headers                   headers to add to those of the run
+--   headers                   headers to add to those of the run. A new `turn` moves it to the back of that line.
 WITH {{own_run}}, deleted_steps AS (
     -- Delete the checkpoints. If the batch skips this run, `owned` is empty and the whole statement changes nothing.
     DELETE FROM durable_step_output AS s
@@ -69,6 +70,19 @@ WITH {{own_run}}, deleted_steps AS (
     -- Delete the older values.
     DELETE FROM durable_event_history AS h
     WHERE h.ctid = ANY(ARRAY(SELECT address FROM event_values WHERE NOT is_newest))
+), left_turn AS (
+    -- An ordered run with a new limit key lets the next run of its old key start...
+    UPDATE durable_turn AS t
+    SET state = 'left', change_seq = nextval('durable_line_seq')
+    WHERE t.workflow_id = (SELECT owned.id FROM owned) AND t.key || '' <> %(headers)s::jsonb ->> 'turn'
+), new_turn AS (
+    -- ...and waits behind the runs of the new one.
+    INSERT INTO durable_turn (workflow_id, key, state, position, change_seq)
+    SELECT owned.id, %(headers)s::jsonb ->> 'turn', 'waiting', nextval('durable_line_seq'), nextval('durable_line_seq')
+    FROM owned
+    WHERE %(headers)s::jsonb ? 'turn'
+    ON CONFLICT (workflow_id, key) DO UPDATE
+        SET state = excluded.state, position = excluded.position, change_seq = excluded.change_seq
 )
 -- Store the new arguments, and reset the count of attempts.
 UPDATE durable_workflow_status AS w

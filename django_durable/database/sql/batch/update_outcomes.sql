@@ -14,7 +14,7 @@ WITH ended AS MATERIALIZED (
     UPDATE durable_workflow_status AS w
     SET status = ended.status, output = ended.output, error = ended.error, headers = {{headers_after_attempt}},
         started_at = {{start_of_code ended.seconds}}, completed_at = clock_timestamp(), updated_at = clock_timestamp(),
-        attempt = w.attempt + (ended.status = 'ERROR')::int, claim_seq = NULL, deduplication_id = NULL,
+        attempt = w.attempt + (ended.status = 'ERROR')::int, claim_seq = NULL, {{freed_deduplication_id}},
         {{unclaimed_columns}}
     FROM ended
     WHERE w.ctid = ended.address AND w.claim_token IS NOT NULL

@@ -4,9 +4,9 @@ status = 'CANCELLED', error = %(error)s, completed_at = clock_timestamp(),
     claim_seq = CASE WHEN w.executor_id IS NOT NULL THEN w.claim_seq END,
     cancelled_claim = coalesce(w.claim_token, w.cancelled_claim), claim_token = NULL,
     last_executor = coalesce(w.executor_id, w.last_executor),
-    deduplication_id = NULL, wake_at = NULL, wait_topic = NULL,
-    -- A resume waits for the start time of a run that has never started, but not for a retry or a snooze.
-    delay_until = CASE WHEN w.last_executor IS NULL THEN nullif(w.delay_until, {{awaiting_turn}}) END,
+    {{freed_deduplication_id}}, wake_at = NULL, wait_topic = NULL,
+    -- A resume waits for this time.
+    delay_until = {{start_time}},
     -- what the run was waiting for, for its page
     wait_topics = CASE
         WHEN w.status <> 'WAITING' THEN NULL

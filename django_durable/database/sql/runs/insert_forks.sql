@@ -1,5 +1,6 @@
 -- Enqueue copies of runs under new ids, and copy their history before a given step, all from one snapshot.
--- Branches that began before that step are copied too. A copy is skipped if its id is taken.
+-- Branches that began before that step are copied too. A copy is skipped if its id or its
+-- deduplication id is taken.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_event_history_pkey,
 --              durable_stream_entry_pkey
 --   locks      the rows it inserts
@@ -14,15 +15,16 @@ WITH given AS MATERIALIZED (
     SELECT unnest(%(ids)s::text[]) AS id, %(step)s::int AS step
 ), {{older_branch_numbers}}, copied AS (
     -- Insert the new runs. The inner `given` is the input of insert_new_runs, and hides the outer one. A copy has no
-    -- parent, deadline or deduplication id, and doesn't inherit the original's undos or follow-up runs.
+    -- parent, and doesn't inherit the original's undos or follow-up runs.
     WITH given AS (
         SELECT
             pair.copy AS id, w.id AS forked_from, coalesce(%(app_version)s, w.app_version) AS app_version, w.name, w.queue,
             w.priority, w.partition_key, w.limit_key, w.max_attempts, w.timeout, w.input, w.serialization, w.attributes,
-            w.headers - 'undo' - 'follow_ups' AS headers, NULL AS deduplication_id, NULL::timestamptz AS due,
-            {{no_parent_or_deadline}}
+            kept.headers - 'undo' - 'follow_ups' AS headers, kept.deduplication_id, kept.start AS due, kept.deadline,
+            kept.expires_at, NULL AS parent_id, NULL::int AS parent_step, NULL AS schedule_name
         FROM unnest(%(ids)s::text[], %(copies)s::text[]) WITH ORDINALITY AS pair (original, copy, position)
         JOIN durable_workflow_status AS w ON w.id = ANY(ARRAY[pair.original])
+        {{kept_options}}
         ORDER BY pair.position
     )
     {{insert_new_runs}}

@@ -1,9 +1,11 @@
 -- Read the facts that decide which commands may be applied to runs (runs/refusals.py).
--- The last three are expensive, and are read only if a command `starts_over`.
---   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_undo_of_run, durable_children
+-- The last three are expensive, and are read only if a command `starts_over`. Duplicates are looked for in `queue`,
+-- or in each run's own if that is null.
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_undo_of_run, durable_children,
+--              durable_deduplication, durable_unique_call, durable_turn_order
 --   locks      nothing
 --   returns    the fields of RunFacts, for each run that exists
-SELECT w.id, w.name, w.status, w.headers ->> 'follows', {{has_undo}}, {{undo_status}},
+SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows', {{has_undo}}, {{undo_status}},
     w.delay_until IS NOT DISTINCT FROM {{awaiting_turn}},
     CASE w.status
         WHEN 'DELAYED' THEN w.attempt > 0 AND ({{stop_mark}} <> '') IS NOT TRUE
@@ -13,6 +15,40 @@ SELECT w.id, w.name, w.status, w.headers ->> 'follows', {{has_undo}}, {{undo_sta
         ELSE false
     END,
     CASE WHEN w.status = 'DELAYED' THEN {{has_changed_arguments}} END IS TRUE,
+    CASE
+        WHEN NOT w.headers ? 'begun' OR w.status = 'SUCCESS' THEN false
+        WHEN w.status = 'ERROR' THEN {{error_class}} IN (
+            'TaskInterrupted', 'WorkerLostError', 'StepProcessDied', 'StepTimeout', 'StepOutOfMemory'
+        )
+        ELSE true
+    END,
+    kept.start, kept.deadline, kept.expires_at, kept.was_late,
+    (least(kept.deadline, kept.expires_at) <= statement_timestamp()) IS TRUE,
+    kept.deduplication_id, w.headers ->> 'unique_call',
+    CASE WHEN kept.deduplication_id IS NOT NULL THEN coalesce(
+        (
+            SELECT d.id FROM durable_workflow_status AS d
+            WHERE d.queue = target.queue AND d.deduplication_id = kept.deduplication_id
+        ),
+        (
+            SELECT d.id FROM durable_workflow_status AS d
+            WHERE d.queue || '' = target.queue AND d.deduplication_id IS NOT NULL AND d.headers ? 'unique_call'
+                AND d.headers ->> 'unique_call' = w.headers ->> 'unique_call'
+        ),
+        -- A run that follows or replaces has given up the column. See durable_hold_new_run.
+        (
+            SELECT t.workflow_id FROM durable_turn AS t
+            WHERE t.key IN (
+                'deduplication ' || target.queue || E'\x1f' || kept.deduplication_id,
+                'deduplication ' || target.queue || E'\x1f' || (w.headers ->> 'unique_call')
+            ) AND t.state <> 'left' AND (
+                SELECT d.completed_at IS NULL AND NOT d.headers ? 'after'
+                FROM durable_workflow_status AS d
+                WHERE d.id = t.workflow_id
+            )
+            LIMIT 1
+        )
+    ) END,
     CASE WHEN %(starts_over)s AND w.headers ? 'undo' THEN (
         SELECT min(u.step) FROM durable_undo AS u WHERE u.workflow_id = w.id
     ) END,
@@ -30,4 +66,6 @@ SELECT w.id, w.name, w.status, w.headers ->> 'follows', {{has_undo}}, {{undo_sta
     ) END,
     %(starts_over)s AND strpos(w.input, %(selection)s) > 0
 FROM durable_workflow_status AS w
+{{kept_options}}
+CROSS JOIN LATERAL (SELECT coalesce(%(queue)s::text, w.queue)) AS target (queue)
 WHERE w.id = ANY(%(ids)s::text[])

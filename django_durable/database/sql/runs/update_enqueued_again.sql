@@ -1,11 +1,13 @@
--- Enqueue runs at a new position. Ended runs start afresh, with new counters and without a deadline or an expiry.
+-- Enqueue runs at a new position. Ended runs start afresh, with new counters and a new timeout.
 -- Runs that are queued already only change their place.
 --   indexes    durable_workflow_status_pkey
 --   locks      the rows, which the transaction has already locked
 --   returns    id of each run, and its previous error, status, started_at, completed_at and delay_until
 WITH chosen AS MATERIALIZED (
-    SELECT w.id, w.error, w.status, w.started_at, w.completed_at, w.delay_until, w.status = 'ENQUEUED' AS is_queued
+    SELECT w.id, w.error, w.status, w.started_at, w.completed_at, w.delay_until, w.status = 'ENQUEUED' AS is_queued,
+        kept.deduplication_id, kept.deadline, kept.expires_at, kept.headers
     FROM durable_workflow_status AS w
+    {{kept_options}}
     WHERE w.id = ANY(%(ids)s::text[])
 ), entering AS MATERIALIZED (
     SELECT ordered.*, nextval('durable_line_seq') AS seq
@@ -25,15 +27,15 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue),
     claims = CASE WHEN is_queued THEN w.claims ELSE 0 END,
     attempt = CASE WHEN is_queued THEN w.attempt ELSE 0 END,
     failed_attempts = CASE WHEN is_queued THEN w.failed_attempts END,
-    expires_at = CASE WHEN is_queued THEN w.expires_at END,
-    deadline = CASE WHEN is_queued THEN w.deadline ELSE (
+    deduplication_id = CASE WHEN is_queued THEN w.deduplication_id ELSE entering.deduplication_id END,
+    expires_at = CASE WHEN is_queued THEN w.expires_at ELSE entering.expires_at END,
+    deadline = CASE WHEN is_queued THEN w.deadline ELSE least(entering.deadline, (
         SELECT p.deadline
         FROM durable_workflow_status AS p
         WHERE %(of_parents)s AND p.id = w.parent_id AND w.deadline IS NOT NULL
-    ) END,
+    )) END,
     error = CASE WHEN is_queued THEN w.error END,
-    -- an operator may repeat a step that refuses repeats
-    headers = CASE WHEN is_queued THEN w.headers ELSE w.headers - 'begun' END,
+    headers = CASE WHEN is_queued THEN w.headers ELSE entering.headers END,
     started_at = NULL, completed_at = NULL, output = NULL, wake_at = NULL, wait_topic = NULL,
     -- a run whose cancelled body still executes keeps counting toward limits; another queue needs a new claim number
     claim_seq = CASE

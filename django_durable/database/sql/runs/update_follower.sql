@@ -7,7 +7,7 @@
 --   locks      the row, which the transaction has already locked
 --   returns    nothing
 UPDATE durable_workflow_status AS w
-SET {{replaced_call_columns}}, headers = %(headers)s::jsonb,
+SET {{replaced_call_columns}}, headers = {{merged_headers}},
     enqueued_xid = CASE WHEN w.enqueued_xid IS NOT NULL THEN pg_current_xact_id() END,
     deduplication_id = CASE
         WHEN %(was_locked)s AND w.created_at < statement_timestamp() - interval '5 seconds'

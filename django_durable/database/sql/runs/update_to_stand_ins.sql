@@ -18,6 +18,6 @@ SET id = {{stand_in_id executing}}, name = 'django_durable.deleted',
     headers = jsonb_strip_nulls(jsonb_build_object('turn', w.headers -> 'turn')),
     input = '{"args": [], "kwargs": {}}', serialization = 'json', error = NULL, attributes = '{}', activity = NULL,
     failed_attempts = NULL, parent_id = NULL, parent_step = NULL, forked_from = NULL, schedule_name = NULL,
-    deadline = NULL, updated_at = clock_timestamp()
+    deadline = NULL, former_deduplication_id = NULL, updated_at = clock_timestamp()
 FROM executing
 WHERE w.id = ANY(ARRAY[executing.id])

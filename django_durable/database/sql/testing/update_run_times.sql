@@ -12,12 +12,9 @@ SET delay_until = CASE WHEN w.delay_until = {{awaiting_turn}} THEN w.delay_until
     deadline = w.deadline - passed.time, expires_at = w.expires_at - passed.time,
     created_at = w.created_at - passed.time, started_at = w.started_at - passed.time,
     completed_at = w.completed_at - passed.time, due_at = w.due_at - passed.time,
-    headers = CASE
-        WHEN w.headers ->> 'bounces_until' IS NULL THEN w.headers
-        ELSE w.headers || jsonb_build_object(
-            'bounces_until', (w.headers ->> 'bounces_until')::timestamptz - passed.time
-        )
-    END || jsonb_build_object(
+    headers = w.headers || jsonb_strip_nulls(jsonb_build_object(
+        'bounces_until', (w.headers ->> 'bounces_until')::timestamptz - passed.time,
+        'deadline', (w.headers ->> 'deadline')::timestamptz - passed.time,
         'shifted', coalesce((w.headers ->> 'shifted')::numeric, 0) + extract(epoch FROM passed.time)
-    )
+    ))
 FROM passed

@@ -9,7 +9,7 @@ SET delay_until = least(
         coalesce((w.headers ->> 'bounces_until')::timestamptz, 'infinity')
     ),
     {{replaced_call_columns}},
-    headers = %(headers)s::jsonb
+    headers = {{merged_headers}}
         || jsonb_strip_nulls(jsonb_build_object('bounces', true, 'bounces_until', w.headers -> 'bounces_until'))
 -- Only the run with the first of the ids that is in use.
 WHERE w.id = ANY((array_remove(ARRAY(

@@ -1,0 +1,108 @@
+"""With django-tenants, a call is never the duplicate of another tenant's."""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+import pytest
+
+from tests.support.tenant_project import MODELS, NOTES, SETTINGS, run
+from tests.system.production_stack.processes import Project
+from tests.system.production_stack.servers import Postgres
+
+WORKFLOWS = """
+from django.db import connection
+from django_tenants.utils import schema_context
+
+from django_durable import step, workflow
+from django_durable.tasks import task
+from django_durable.testing import advance
+
+SCHEMAS = ["acme", "globex", "public"]
+
+@step
+def read_schema():
+    return connection.schema_name
+
+@workflow
+def export(number):
+    return read_schema()
+
+@task(unique=True)
+def bill(number):
+    return connection.schema_name
+
+@task(max_attempts=2, takes_context=True)
+def export_all(context):
+    for schema in SCHEMAS if context.attempt == 1 else reversed(SCHEMAS):
+        with schema_context(schema):
+            export.enqueue("all")
+    assert context.attempt == 2
+"""
+SET_UP = """
+from app.models import Client
+call_command("makemigrations", "app", "shop", verbosity=0)
+call_command("migrate_schemas", verbosity=0)
+report([Client(schema_name=name).save(verbosity=0) for name in ("acme", "globex")])
+"""
+
+
+@pytest.fixture(scope="module")
+def shop(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("shop")
+    with (
+        closing(Postgres()) as postgres,
+        closing(Project(folder, postgres.create(migrated=False).url())) as project,
+    ):
+        project.write("settings.py", SETTINGS)
+        project.write("settings.py", "DURABLE = {}\nDEBUG = True")
+        project.write("shop/__init__.py", "")
+        project.write("shop/models.py", NOTES)
+        project.write("app/models.py", MODELS)
+        project.write("app/workflows.py", WORKFLOWS)
+        run(project, SET_UP)
+        yield project
+
+
+def test_calls_merge_within_a_tenant_and_never_across_tenants(shop):
+    source = """
+keyed = lambda key, policy: export.using(deduplication_id=key, on_duplicate=policy)
+jobs = [bill, keyed("k" * 250, "return_existing"), keyed("f", "follow"), keyed("r", "replace")]
+jobs += [bill.using(on_duplicate="follow", unique="{number}"), export.debounce("d", 1)]
+runs, listed = [], []
+for schema in SCHEMAS:
+    with schema_context(schema):
+        runs += [(schema, [job.enqueue(7).id for _ in range(2)][-1]) for job in jobs]
+        listed.append(len(control.list_workflows(deduplication_id="f")))
+advance(5)
+results = {retrieve(run).result_now == schema for schema, run in runs}
+report([list(results), listed, control.counts(status="succeeded")["SUCCESS"] == len(runs)])
+"""
+    assert run(shop, source) == [[True], [1, 1, 1], True]
+
+
+@pytest.mark.parametrize(("first", "second"), [("acme", "globex"), ("acme", "public"), ("public", "acme")])
+def test_the_id_of_another_tenants_run_is_refused(shop, first, second):
+    source = f"""
+job = export.using(id="{first}-{second}")
+with schema_context("{first}"):
+    assert job.enqueue(1) == job.enqueue(1)
+errors = []
+for policy in ("return_existing", "reject"):
+    try:
+        with schema_context("{second}"):
+            job.using(on_conflict=policy).enqueue(1)
+    except ValueError as error:
+        errors.append("another tenant" in str(error))
+report(errors)
+"""
+    assert run(shop, source) == [True, True]
+
+
+def test_a_retried_task_enqueues_one_workflow_for_each_tenant_in_any_order(shop):
+    source = """
+parent = export_all.enqueue()
+advance(60)
+report(sorted(retrieve(child).result_now for child in control.list_workflows(parent=parent.id)))
+"""
+    assert run(shop, source) == ["acme", "globex", "public"]
