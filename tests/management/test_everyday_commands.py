@@ -7,9 +7,10 @@ import os
 import sys
 from argparse import ArgumentTypeError
 from contextlib import suppress
-from datetime import timedelta
+from datetime import datetime, timedelta
 from io import StringIO
 from unittest.mock import patch
+from zoneinfo import ZoneInfo
 
 import pytest
 from django.core.management import CommandError, call_command, load_command_class
@@ -77,7 +78,7 @@ def test_the_commands_work_in_a_project_without_time_zones(add, settings):
     assert "here" in command("durable_runs", "list", "--since", "5m")
     assert f"ended {run.record.completed_at:%Y-%m-%d %H:%M}" in command("durable_runs", "show", "here")
     created = json.loads(command("durable_runs", "export", "here"))["run"]["created_at"]
-    assert created.endswith("+05:30")
+    assert datetime.fromisoformat(created) == run.record.created_at.replace(tzinfo=ZoneInfo("Asia/Kolkata"))
     assert "hourly" in command("durable_schedules", "list")
     assert "started" in command("durable_schedules", "backfill", "hourly", "--since", "2h")
 
