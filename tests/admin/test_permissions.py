@@ -64,7 +64,7 @@ def test_a_run_action_requires_its_permission_and_a_post_request(client, user, n
     log_in(client, user, COMMANDS[name].permission)
     one = reverse("admin:durable_workflowstatus_do", args=[run.id, name])
     allowed = 200 if user in ("holder", "superuser") else 302 if user == "nobody" else 403
-    asks = name in ("accept", "cancel", "fork", "rewind")
+    asks = name in ("accept", "cancel", "fork", "resume", "retry", "rewind")
     assert client.get(one).status_code == (allowed if asks or user in ("nobody", "staff") else 405)
     all_of_them = reverse("admin:durable_workflowstatus_ask", args=[name], query={"q": run.id})
     assert client.get(all_of_them).status_code == allowed

@@ -99,7 +99,7 @@ EXCEPTIONS = [
         "join",
         CONTEXT,
         "A duplicate call that returns the existing run",
-        "The run keeps the first call's options and context. Put the tenant into the arguments or the key.",
+        "The run keeps the first call's options and context. Put what must differ into the key.",
     ),
     Cells(
         DROPPED,
