@@ -10,7 +10,7 @@ import pytest
 from django.db import connections, transaction
 from django.utils import timezone, translation
 
-from django_durable import workflow
+from django_durable import Status, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
@@ -93,6 +93,11 @@ def test_a_debounced_run_has_the_options_and_context_of_the_last_call(settings):
     shift(51)  # max_wait still counts from the first call
     drain()
     assert run.result() == settings.LANGUAGE_CODE
+
+
+def test_a_fixed_expiry_may_come_before_the_start_time():
+    run = language.using(delay=120, expires_at=timezone.now() + timedelta(seconds=60)).enqueue()
+    assert run.status == Status.DELAYED
 
 
 @pytest.mark.parametrize(("expires_in", "is_refused"), [(30, True), (60, True), (90, False)])
