@@ -1,7 +1,6 @@
 """Turns a search term, such as "order=4711" or "error:Declined", into a condition on runs.
 
-For a Celery task, only the display text of the arguments (`argsrepr` and `kwargsrepr`) is searched, because a
-caller may have set that text to hide the real values.
+A prefix says what to search. A term without one finds all that it could mean, among what the user may see.
 """
 
 from __future__ import annotations
@@ -9,21 +8,28 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-from collections import defaultdict
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
+from functools import reduce
+from operator import and_, or_
 from typing import Any
 
-from django.db.models import BooleanField, Case, Func, Q, TextField, Value, When
-from django.db.models.functions import Cast, Left
-from django.db.models.lookups import Contains, Exact, Regex
+from django.db.models import Q, Value
+from django.db.models.lookups import Exact, IRegex
 
-from django_durable import registry
-from django_durable.core.adapters import adapters
 from django_durable.core.options import Options
 from django_durable.core.states import RETRYING, Status
 from django_durable.database.statements import LAST_LETTER
 from django_durable.exceptions import InvalidOption
-from django_durable.inspection.arguments import list_parameters, name_positions
+from django_durable.inspection.payload_search import (
+    ELLIPSIS,
+    NO_RUNS,
+    QUOTES,
+    has_argument,
+    has_argument_text,
+    has_attribute_text,
+    has_error_text,
+    to_pattern,
+)
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.about import is_about
 from django_durable.models.fields import ErrorCause, ErrorType
@@ -34,89 +40,84 @@ from django_durable.runs.stats import IsRetryingStep, has_status
 from django_durable.runs.stops import format_mark
 
 MAX_QUEUES = 1000  # queues in which a deduplication id is searched
-INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
-# These reveal payloads, so they need the permission to view them.
+LONGEST_TEXT = 1000  # Only this much of a term is compared, because it becomes a regular expression.
+KEYS = ("prefix", "key", "partition", "limit")
+INDEXED = ("exact", *KEYS, "attribute", "about", "stopped")
+# What a term without a prefix becomes. The second adds attributes, and the third arguments and errors too.
+BROAD = ("contains", "unredacted", "anywhere")
 IN_PAYLOADS = ("argument", "text", "anywhere")
-SCANNED = ("name", "queue", "error", "contains", *IN_PAYLOADS)
-KINDS = (*INDEXED, "attribute", "about", "stopped", *SCANNED)
-UPPERCASE_UUID = re.compile(r"[0-9A-F][0-9A-F-]{7,35}")
-
-SEARCHED_CHARACTERS = 1000  # how much of the arguments and of the error a search reads
-JSON_STRING = r'"(?:[^"\\]|\\.)*"'
-PYTHON_STRING = r"'(?:[^'\\]|\\\\'|\\.)*'"  # inside a JSON string
-# Matches the serializer's type tags before a non-JSON value, such as a Decimal or a model instance.
-TYPE_TAGS = r'(?:\{"\$": ?"[a-z.]+", ?"v": ?(?:\["[^"]*", ?)?)*'
-SHOWN_INSTANCE = re.compile(r"^\w+\.\w+\(pk=(.+)\)$")  # as the list shows it: shop.Order(pk=7)
-CONSTANTS = {"True": "true", "False": "false", "None": "null"}
+IN_ATTRIBUTES = ("attribute", "unredacted")
+SCANNED = ("name", "queue", "error", "argument", "text", *BROAD)
+KINDS = (*INDEXED, *SCANNED)
+ERROR_CLASS = re.compile(r"[\w.]+:[\w.<>]+|([\w.]+\.)?_*[A-Z]\w*[a-z]\w*")
+NEXT_PAIR = re.compile(rf",\s+(?=\w+ ?=|\w*{ELLIPSIS}$)")  # in the list's `currency="EUR", order=7, no…`
 
 
 def with_kind(term: str, using: str, *, payloads: bool = False, attributes: bool = True) -> str:
-    """Return the search term with a prefix that says what to search, such as "queue:mail" for "mail".
+    """Return the search term with a prefix that says what to search, such as "anywhere:mail" for "mail".
 
     The prefix ensures that the term means the same when the search is repeated. The flags say whether the
     user may search the `payloads` (arguments and error messages) and `attributes` of runs.
     """
     term = term.strip()
-    named, colon, rest = term.partition(":")
-    if colon and named in KINDS:
-        is_allowed = attributes if named == "attribute" else payloads or named not in IN_PAYLOADS
-        return term if is_allowed else f"contains:{rest}"
-    if colon and named == "id":
-        return _first_match(rest, ("exact",), using) or f"prefix:{rest}"
-    if attributes and term.find("=") > 0:
-        found = _first_match(term, ("exact",), using)
-        return found or f"{'anywhere' if payloads else 'attribute'}:{term}"
-    term = term.removeprefix("…")  # Links to other runs show only the end of an id.
-    found = _first_match(term, INDEXED, using) or _guess_filter(term, using)
-    if not found and UPPERCASE_UUID.fullmatch(term):
-        found = _first_match(term.lower(), ("exact", "prefix"), using)
-    if not any(map(str.isalnum, term)):
-        return found or f"exact:{term}"
-    return found or f"{'text' if payloads else 'contains'}:{term}"
+    broad = "anywhere" if payloads else "unredacted" if attributes else "contains"
+    kind, colon, rest = term.partition(":")
+    # Error messages can begin like a prefix, as in "error: no such file" or "name: This field is required."
+    is_message = rest[:1].isspace() or (kind == "error" and not ERROR_CLASS.fullmatch(rest))
+    if not colon or is_message or kind not in (*KINDS, "id"):
+        return f"{broad}:{term}"
+    if kind == "id":
+        is_whole = WorkflowStatus.objects.using(using).filter(pk=rest).exists()
+        return f"exact:{rest}" if is_whole else f"prefix:{rest}"
+    return term if _is_allowed(kind, broad) else f"{broad}:{rest.strip()}"
 
 
-def _first_match(text: str, kinds: tuple[str, ...], using: str) -> str | None:
-    runs = WorkflowStatus.objects.using(using)
-    terms = (f"{kind}:{text}" for kind in kinds)
-    return next((term for term in terms if runs.filter(matches_search(term, using)).exists()), None)
-
-
-def _guess_filter(text: str, using: str) -> str | None:
-    """Guess the prefix for a bare search term, for example turning "mail" into "queue:mail".
-
-    Return None unless the text names a model instance, a workflow, a queue or an exception class.
-    """
-    with contextlib.suppress(InvalidOption):
-        return f"about:{build_row_keys(text)[0]}"
-    if text in list_workflow_names():
-        return f"name:{text}"
-    if Queue.objects.using(using).filter(pk=text).exists():
-        return f"queue:{text}"
-    return _first_match(text, ("error",), using) if text.isidentifier() else None
+def _is_allowed(kind: str, broad: str) -> bool:
+    """Return whether a user may search by `kind`, if their terms without a prefix become `broad`."""
+    return broad == "anywhere" if kind in IN_PAYLOADS else broad != "contains" or kind not in IN_ATTRIBUTES
 
 
 def parse_search(term: str, using: str) -> tuple[str, str]:
     """Split a search term into what to search, which is one of KINDS, and the text to search for."""
     kind, text = map(str.strip, with_kind(term, using, payloads=True).split(":", 1))
-    would_match_all = not text and kind in ("prefix", "anywhere", "contains", "text")
+    would_match_all = not _trim(text) and kind in ("prefix", "text", *BROAD)
     return "exact" if would_match_all else kind, text
+
+
+def _trim(text: str) -> str:
+    """Remove the quotes around a pasted text, and the ellipsis that shows where it was cut short."""
+    text = re.sub(r"^\.{3}|\.{3}$", "", text.strip()).strip(ELLIPSIS).strip()
+    is_quoted = len(text) > 1 and text[0] in QUOTES and text[-1] in QUOTES
+    return _trim(text[1:-1].strip(QUOTES)) if is_quoted else text
 
 
 def matches_search(term: str, using: str, *, retrying: bool = False) -> Q:
     """Build a filter for the runs that a search term finds. Only `with_kind()` restricts what is searched.
 
-    With `retrying`, a search for an error or for text also finds the runs that are being retried, by the name
-    of the failing step or the class of its error.
+    With `retrying`, a search for an error also finds the runs that are being retried because of it.
     """
-    found = _build_search(*parse_search(term, using), using)
-    kind, _colon, text = term.partition(":")
-    if retrying and kind in ("error", "contains", "text") and text.strip():
-        return found | (has_status(RETRYING) & _is_retrying(text.strip()))
-    return found
+    kind, text = parse_search(term, using)
+    found = _build_search(kind, text, using)
+    return found | _is_retrying(text) if retrying and kind in ("error", "text") else found
+
+
+def matches_by_index(term: str, using: str) -> Q:
+    """Build a filter for those matches of a broad term that indexes find, without reading every run."""
+    broad, text = parse_search(term, using)
+    if broad not in BROAD:
+        return NO_RUNS
+    word = _trim(text)
+    found = [Q(pk=text), _begins(word.lower()), *(_build_search(kind, word, using) for kind in KEYS)]
+    if word.isidentifier():
+        found.append(has_error(word))
+    if "=" in word and _is_allowed("attribute", broad):
+        found.append(has_attribute(text))
+    with contextlib.suppress(InvalidOption):
+        found.append(is_about(build_row_keys(word)))
+    return reduce(or_, found)
 
 
 def _build_search(kind: str, text: str, using: str) -> Q:
-    key, _equals, value = map(str.strip, text.partition("="))
     match kind:
         case "prefix":
             return _begins(text)
@@ -136,18 +137,65 @@ def _build_search(kind: str, text: str, using: str) -> Q:
         case "attribute":
             return has_attribute(text)
         case "argument":
-            return _has_argument(key, value)
-        case "anywhere":
-            return has_attribute(text) | _has_argument(key, value) | _build_search("text", text, using)
-        case "contains":
-            return _has_name_or_topic(text)
+            return _has_pair(text[:LONGEST_TEXT])
         case "text":
-            return _has_name_or_topic(text) | _has_text(text)
+            return _has_text(_trim(text)[:LONGEST_TEXT])
+        case "contains" | "unredacted" | "anywhere":
+            return matches_by_index(f"{kind}:{text}", using) | _search_broadly(kind, text, using)
     return Q(pk=text)
 
 
-def _has_name_or_topic(text: str) -> Q:
-    return Q(pk__contains=text) | Q(name__contains=text) | Q(status=Status.WAITING, wait_topic__contains=text)
+def _search_broadly(broad: str, text: str, using: str) -> Q:
+    """Build a filter for the runs that show `text` anywhere that the user may look."""
+    word = _trim(text)[:LONGEST_TEXT]
+    found = _has_label(word)
+    if broad != "contains":
+        found |= _has_text(word) if broad == "anywhere" else has_attribute_text(word)
+    if broad != "contains" and word.find("=") > 0:
+        is_cut = text.endswith((ELLIPSIS, "...")) or len(text) > LONGEST_TEXT  # Other values match in full.
+        pairs = [each for each in NEXT_PAIR.split(word + ELLIPSIS * is_cut) if "=" in each]
+        found |= reduce(and_, (_shows_pair(pair, broad) for pair in pairs))
+    kind, _colon, rest = map(str.strip, word.partition(":"))
+    kind = kind.lower()
+    if not _trim(rest):
+        return found
+    if kind == "error":
+        found |= _has_error_class(rest) | (has_error_text(_trim(rest)) if broad == "anywhere" else NO_RUNS)
+    elif kind in (*KINDS, "id") and kind not in BROAD and _is_allowed(kind, broad):
+        found |= matches_search(f"{kind}:{rest}", using)
+    return found
+
+
+def _has_label(text: str) -> Q:
+    """Build a filter for the runs that have `text` in what every user sees, such as their id or queue."""
+    pattern = ".*".join(map(to_pattern, text.split(ELLIPSIS)))
+    columns = ("id", "name", "queue", "partition_key", "limit_key")
+    return (
+        reduce(or_, (Q((f"{column}__iregex", pattern)) for column in columns))
+        | Q(deduplication_id__iregex=f"^{pattern}$")
+        | Q(status=Status.WAITING, wait_topic__iregex=pattern)
+        | _has_error_class(text)
+        | _is_retrying(text)
+    )
+
+
+def _has_error_class(text: str) -> Q:
+    if not (name := re.fullmatch(r"(?:[\w.]+\.(?=[A-Z]))?(\w+):?", text)):
+        return NO_RUNS
+    return Q(IRegex(ErrorCause("error"), to_pattern(name[1])), status__in=(Status.ERROR, Status.DELAYED))
+
+
+def _has_text(text: str) -> Q:
+    return has_error_text(text) | has_attribute_text(text) | has_argument_text(text)
+
+
+def _shows_pair(pair: str, broad: str) -> Q:
+    return has_attribute_text(pair) | (_has_pair(pair) if broad == "anywhere" else NO_RUNS)
+
+
+def _has_pair(pair: str) -> Q:
+    name, _equals, value = map(str.strip, pair.partition("="))
+    return has_argument(name, value)
 
 
 def has_error(name: str) -> Q:
@@ -166,10 +214,11 @@ def has_error(name: str) -> Q:
 def _is_retrying(name: str) -> Q:
     """Build a filter for the runs that are being retried, where `name` is the failing step or error class."""
     # A retry record holds each error as a JSON string, in which the quotes are escaped.
-    error = rf'"\{{\\"type\\": ?\\"([^"]*[:.])?{re.escape(name)}\\"'
-    step = re.escape(f'"step": {json.dumps(name)}')
-    in_step = IsRetryingStep("pk", Value(f"{error}|{step}"))
-    return Q(Exact(ErrorCause("error"), Value(name)), status=Status.DELAYED) | Q(in_step)
+    error = rf'"\{{\\"type\\": ?\\"([^"]*[:.])?{to_pattern(name)}\\"'
+    step = f'"step": ?{re.escape(json.dumps(name))}'
+    in_step = IsRetryingStep("pk", Value(f"(?i){error}|{step}"))
+    is_delayed = Q(Exact(ErrorCause("error"), Value(name)), status=Status.DELAYED)
+    return has_status(RETRYING) & (is_delayed | Q(in_step))
 
 
 def _begins(term: str) -> Q:
@@ -186,7 +235,7 @@ def has_attribute(term: str) -> Q:
     values = [value]
     with contextlib.suppress(ValueError, RecursionError):
         values.append(json.loads(value))
-    wanted = Q(pk__in=[])
+    wanted = NO_RUNS
     for each in values:
         # No run can have a value that `using()` rejects, such as NaN.
         with contextlib.suppress(InvalidOption):
@@ -205,92 +254,3 @@ def _nested(keys: list[str], value: Any) -> Any:
     for key in reversed(keys):
         value = {key: value}
     return value
-
-
-def list_workflow_names() -> list[str]:
-    """Return the names of all workflows and tasks, including the tasks that this process hasn't used."""
-    for path in list(registry.task_paths):
-        registry.workflows.knows(path)
-    return [each.name for each in registry.workflows]
-
-
-def _has_text(text: str) -> Q:
-    stored = _escape(text)
-    others = (Left("error", SEARCHED_CHARACTERS), Cast("attributes", TextField()))
-    in_others = Q(*(Contains(column, stored) for column in others), _connector=Q.OR)
-    return in_others | _search_input(
-        stored, Q(Value(True)), lambda args, kwargs: Q(Contains(args, stored)) | Q(Contains(kwargs, stored))
-    )
-
-
-def _has_argument(name: str, value: str) -> Q:
-    """Build a filter for the runs whose argument `name` equals `value`, passed by keyword or by position.
-
-    This works for scalar values, and for model instances, which are matched by primary key.
-    """
-    value = SHOWN_INSTANCE.sub(r"\1", value).strip("'\"")
-    value = CONSTANTS.get(value, value)
-    stored, key, positions = re.escape(_escape(value)), re.escape(name), _find_positions(name)
-    as_json = f'{TYPE_TAGS}({stored}|"{stored}")[],}}]'
-    literal = next((python for python, each in CONSTANTS.items() if each == value), stored)
-    as_python = rf"(\w+\()?({literal}|'{stored}')[],)}}]"
-
-    in_call = Q(input__regex=f'"{key}": ?{as_json}')
-    for position, names in positions.items():
-        in_call |= Q(name__in=names, input__regex=rf'^\{{"args": ?\[{_skip(position, JSON_STRING)}{as_json}')
-
-    def in_message(args: Func, kwargs: Func) -> Q:
-        found = Q(Regex(kwargs, f"'{key}': {as_python}"))
-        for position, names in positions.items():
-            found |= Q(Regex(args, f"^[[(]{_skip(position, PYTHON_STRING)}{as_python}"), name__in=names)
-        return found
-
-    return _search_input(_escape(value), in_call, in_message)
-
-
-def _search_input(text: str, in_call: Q, in_message: Callable[[Func, Func], Q]) -> Q:
-    """Build a filter for the runs whose serialized arguments contain `text` and match a given condition.
-
-    The condition is `in_call` for ordinary runs, and `in_message(args, kwargs)` for Celery tasks.
-    """
-    messages = [
-        When(
-            input__regex=adapter.message_pattern,
-            then=in_message(_extract(adapter.args_pattern), _extract(adapter.kwargs_pattern)),
-        )
-        for adapter in adapters
-    ]
-    # Outside the CASE, this also tells the planner that few runs match, so that it doesn't read all by age.
-    contains_text = Q(Contains(Left("input", SEARCHED_CHARACTERS), text))
-    return contains_text & (
-        Q(Case(*messages, default=in_call, output_field=BooleanField())) if messages else in_call
-    )
-
-
-def _extract(pattern: str) -> Func:
-    return Func("input", Value(pattern), function="substring", output_field=TextField())
-
-
-def _escape(text: str) -> str:
-    return json.dumps(text, ensure_ascii=False)[1:-1]
-
-
-def _find_positions(name: str) -> dict[int, list[str]]:
-    """Return {position: workflow names} for the workflows that have a positional parameter called `name`."""
-    positions: dict[int, list[str]] = defaultdict(list)
-    for workflow in list_workflow_names():
-        names = name_positions(workflow, len(list_parameters(workflow) or ()))
-        if name in names:
-            positions[names.index(name)] += [workflow, *registry.workflows.get(workflow).aliases]
-    return positions
-
-
-def _skip(count: int, string: str) -> str:
-    """Build a regular expression that skips `count` comma-separated values, nested up to four levels deep.
-
-    `string` is the regular expression for a quoted string.
-    """
-    other, nested = f"][(){{}}{string[0]}", string
-    for _ in range(4):
-        nested = f"{string}|[[({{](?:[^{other}]|{nested})*[])}}]"
-    return f"(?:(?:[^{other},]|{nested})+, ?){{{count}}}" if count else ""

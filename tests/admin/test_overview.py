@@ -229,7 +229,9 @@ def test_each_status_tab_of_a_filtered_list_shows_the_number_of_runs_that_it_lin
     counts_url = admin_client.get(f"{address}?{query}").context["cl"].counts_url
     tabs = admin_client.get(address + counts_url).context["cl"].tabs[1:]
     counts = {tab.label: tab.runs.number for tab in tabs}
-    assert counts == dict.fromkeys(counts, 0) | {"Succeeded": 2, "Failed": 2 if "error" in query else 3}
+    assert counts == dict.fromkeys(counts, 0) | (
+        {"Failed": 2} if "error" in query else {"Succeeded": 2, "Failed": 3}
+    )
     assert {tab.label: count_listed(admin_client, address + tab.url) for tab in tabs} == counts
 
 

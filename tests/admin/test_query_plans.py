@@ -151,7 +151,7 @@ def test_finding_the_runs_about_a_model_instance_uses_an_index(admin_client):
             assert "durable_created" not in plan, plan
 
 
-@pytest.mark.parametrize("term", ["text:nothing-like-it", "text:zq", "argument:number=5", "number=5"])
+@pytest.mark.parametrize("term", ["text:nothing-like-it", "text:zq", "argument:number=5", "number=5", "zq"])
 @pytest.mark.usefixtures("new_tables")
 def test_a_search_of_payloads_reads_only_the_newest_runs(admin_client, monkeypatch, term):
     monkeypatch.setattr(pagination, "MAX_ROWS", 10)  # This tempts the planner to read all runs by age.
@@ -160,7 +160,7 @@ def test_a_search_of_payloads_reads_only_the_newest_runs(admin_client, monkeypat
         cursor.execute("ANALYZE durable_workflow_status")
     with CaptureQueriesContext(connection) as asked:
         admin_client.get(LIST, {"q": term})
-    plans = "\n".join(explain(query["sql"]) for query in asked if " LIKE " in query["sql"])
+    plans = "\n".join(explain(query["sql"]) for query in asked if " ~* " in query["sql"])
     removed = sum(map(int, re.findall(r"Rows Removed by Filter: (\d+)", plans)))
     assert 0 < removed <= filters_module.MAX_SEARCHED + 1, plans
 

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import html
+import re
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from decimal import Decimal
 
 import pytest
 from django.contrib.auth.models import Permission, User
 
-from django_durable import Status, workflow
+from django_durable import Status, control, step, workflow
 from tests.admin.runs import altered, back_off, call_step, run_in
 from tests.factories import QueueFactory
 from tests.testapp.models import Customer, Order
@@ -41,7 +44,7 @@ def _runs():
         ("prefix:", []),
         (" ", []),
         ("order-1", ["0199aa-1"]),
-        ("acme", ["0199ab-2"]),
+        ("acme", ["0199ab-2", "0199ab-3"]),
         ("limit:acme", ["0199ab-3"]),
         ("stripe", ["a=b"]),
         ("order=4711", ["0199ab-2"]),
@@ -94,7 +97,7 @@ def test_search_finds_runs_by_id_workflow_queue_error_or_argument(admin_client):
     }
     assert {term: find(admin_client, q=term) for term in expected} == expected
     assert "order=77<" in admin_client.get(LIST).text
-    assert "workflow &#x27;shop.pay&#x27;" in admin_client.get(LIST, {"q": "shop.pay"}).text
+    assert "&#x27;shop.pay&#x27; anywhere" in admin_client.get(LIST, {"q": "shop.pay"}).text
 
 
 @pytest.mark.usefixtures("_shown_runs")
@@ -217,3 +220,132 @@ def test_search_finds_runs_by_the_primary_key_of_a_model_argument(admin_client):
     fulfil.enqueue(4711, 4711, other)
     for term in ("order=4711", "testapp.order:4711", "testapp.Order:4711", f"customer={customer.pk}"):
         assert sorted(find(admin_client, q=term)) == sorted(run.id for run in runs), term
+
+
+def test_a_term_that_could_be_an_id_a_key_or_a_queue_hides_no_other_match(admin_client):
+    QueueFactory(name="45")
+    for run_id in ("45", "45ab-1", "order-45", "other"):
+        run_in(id=run_id)
+    run_in(Status.ENQUEUED, id="queued", queue="45")
+    run_in(id="keyed", partition_key="45")
+    run_in(Status.SUCCESS, 45, id="argument")
+    run_in(id="attribute", attributes={"number": "W-00045"})
+    expected = ["45", "45ab-1", "argument", "attribute", "keyed", "order-45", "queued"]
+    assert find(admin_client, q="45") == expected
+    assert sorted(run.id for run in control.list_workflows(search="45")) == expected
+
+
+MESSAGES = {
+    "refused": "Connection refused",
+    "column": 'column "vat_id" does not exist\nLINE 1: SELECT vat_id',
+    "prefixed": "error: no such bucket",
+    "foreign": "Überweisung für Ærø (C:\\new) abgelehnt, 100% sicher?",
+    "long": "The carrier answered: " + "very " * 300 + "late",
+}
+
+
+@pytest.fixture
+def _failures():
+    for run_id, message in MESSAGES.items():
+
+        @step(name=f"try_{run_id}", max_attempts=3, interval=0)
+        def attempt(message=message):
+            error = ConnectionError(message)
+            error.body = {"message": "never shown"}
+            raise error
+
+        run_in(Status.ERROR, id=run_id, does=attempt)
+
+
+@pytest.mark.usefixtures("_failures")
+def test_an_error_is_found_in_any_case_and_however_it_is_pasted(admin_client):
+    expected = {
+        "connection refused": ["refused"],
+        '  "CONNECTION  refused" ': ["refused"],
+        "“connection refu…”": ["refused"],
+        "Connection refu...": ["refused"],
+        "ConnectionError: Connection refused": ["refused"],
+        "error:connection refused": ["refused"],
+        "error: Connection refused": ["refused"],
+        "KeyError: Connection refused": [],
+        'column "vat_id" does not': ["column"],
+        "does not exist LINE 1:": ["column"],
+        "error: no such bucket": ["prefixed"],
+        "üBERWEISUNG FÜR æRØ (c:\\new)": ["foreign"],
+        "100% sicher?": ["foreign"],
+        "very late": ["long"],
+        MESSAGES["long"] * 10: [],
+        "error:connectionerror": sorted(MESSAGES),
+    }
+    assert {term: find(admin_client, q=term) for term in expected} == expected
+    cells = re.findall(r'class="durable-two-lines"[^>]*>(.*?)</span>', admin_client.get(LIST).text, re.DOTALL)
+    shown = [html.unescape(re.sub("<.*?>", "", cell)) for cell in cells]
+    assert sorted(find(admin_client, q=text) for text in shown) == [[each] for each in sorted(MESSAGES)]
+
+
+@dataclass
+class Address:
+    street: str
+    city: str
+
+
+@pytest.fixture
+def _parcels():
+    send = workflow(name="post")(lambda what, note="", **more: None)
+    values = {
+        "a": (Address("Rue d'Été", "Paris"), 'say "hi"'),
+        "b": ([{"price": Decimal("84.50"), "tags": ("x", "y")}], ""),
+        "c": (Customer.objects.create(pk=7), "word " * 50),
+        "d": (datetime(2026, 7, 1, tzinfo=UTC), None),
+    }
+    for run_id, (what, note) in values.items():
+        send.using(id=run_id, queue="q", attributes={"shop": f"Shop {run_id}"}).enqueue(what, note=note)
+
+
+@pytest.mark.usefixtures("_parcels")
+def test_the_arguments_of_each_row_find_it_as_the_list_shows_them(admin_client):
+    shown = map(
+        html.unescape, re.findall(r'<code title="(what=.*?)">', admin_client.get(LIST).text, re.DOTALL)
+    )
+    found = {text: find(admin_client, q=text) for text in shown}
+    assert sorted(found.values()) == [["a"], ["b"], ["c"], ["d"]], found
+    expected = {"RUE D'ÉTÉ": ["a"], '"price": 84.50': ["b"], "Customer(pk=7)": ["c"], "SHOP=shop D": ["d"]}
+    assert {term: find(admin_client, q=term) for term in expected} == expected
+
+
+@pytest.mark.usefixtures("_parcels", "_failures")
+def test_a_search_finds_nothing_that_is_only_part_of_the_stored_json(admin_client):
+    terms = ["message", "args", "kwargs", "decimal", "dataclass", "tuple", "model", "builtins:", "suppress"]
+    terms += ["never shown", '{"', '":', "$", "v=84.50", "[]", "…", '""', "\\n", "tests.admin.test_search:A"]
+    found = {term: find(admin_client, q=term) for term in terms}
+    assert found == {term: [] for term in terms} | {"\\n": ["foreign"]}
+
+
+@pytest.mark.usefixtures("_parcels", "_failures")
+def test_no_form_of_a_term_reveals_what_is_redacted(admin_client, settings):
+    settings.DURABLE = {"REDACT": f"{__name__}.hide_everything"}
+    for prefix in (
+        "",
+        "text:",
+        "text: ",
+        "anywhere: ",
+        "unredacted:text:",
+        "contains:Error: ",
+        "argument: note=",
+    ):
+        assert find(admin_client, q=f"{prefix}word") == find(admin_client, q=f"{prefix}bucket") == [], prefix
+    assert find(admin_client, q="shop A") == ["a"]
+    assert find(admin_client, q="connectionerror") == sorted(MESSAGES)
+
+
+def test_a_search_of_a_large_backlog_says_where_it_stopped(admin_client, monkeypatch):
+    monkeypatch.setattr("django_durable.admin.runs.filters.MAX_SCANNED", 1)
+    for number in range(4):
+        run = run_in(Status.ENQUEUED, "teapot", id=f"run-{number}")
+        altered(run, created_at=datetime(2026, 1, 1 + number, tzinfo=UTC))
+    page = admin_client.get(LIST, {"q": "teapot"})
+    assert find(admin_client, q="teapot") == ["run-2", "run-3"]
+    assert "Unfinished runs that were created before" in page.text
+    assert find(admin_client, q="run-0") == ["run-0"]
+    assert "Cancel 2 runs" in admin_client.get(f"{LIST}ask/cancel/", {"q": "teapot"}).text
+    assert admin_client.get(LIST + page.context["cl"].further_back).context["cl"].result_count == 4

@@ -41,7 +41,9 @@ from django_durable.admin.display import (
 from django_durable.admin.runs import pagination
 from django_durable.admin.runs.actions import COMMANDS, find_next_command
 from django_durable.admin.runs.filters import (
+    NOT_ENDED,
     RANGE_FILTERS,
+    SCAN_LIMITS,
     STATUS_NAMES,
     ChosenRuns,
     instant,
@@ -154,7 +156,7 @@ class BoundedList(RowLinks):
     """
 
     # These filters have their controls above the list, and not in the sidebar.
-    own_parameters = (*RowLinks.own_parameters, "status", "since", COUNTS_VAR, *RANGE_FILTERS)
+    own_parameters = (*RowLinks.own_parameters, "status", *SCAN_LIMITS, COUNTS_VAR, *RANGE_FILTERS)
 
     def get_queryset(self, request: HttpRequest, *args: Any, **kwargs: Any) -> QuerySet[Any]:
         """Filter through ChosenRuns, so that the list and bulk commands select the same runs."""
@@ -162,11 +164,14 @@ class BoundedList(RowLinks):
             raise IncorrectLookupParameters  # PostgreSQL rejects NUL, so treat this as an invalid lookup.
         rows: QuerySet[Any] = super().get_queryset(request, *args, **kwargs)
         self.chosen = ChosenRuns.from_request(request, datetime.now(UTC), rows.db)
-        self.since = instant(self.chosen.filters.get("since", ""))
+        self.cutoffs = {
+            name: at for name in SCAN_LIMITS if (at := instant(self.chosen.filters.get(name, "")))
+        }
         self.shown_search = self.chosen.filters.get("q", "")
-        if self.since is not None:
+        if since := self.cutoffs.get("since"):
             # The paginator needs these.
-            rows = rows.alias(is_recent=Q(created_at__gte=self.since), at_any_age=self.chosen.at_any_age)
+            at_any_age = NOT_ENDED | self.chosen.find_by_index(rows.db)
+            rows = rows.alias(is_recent=Q(created_at__gte=since), at_any_age=at_any_age)
         return self.chosen.filter(rows)
 
     def load_page(self) -> list[Any]:
@@ -181,7 +186,7 @@ class BoundedList(RowLinks):
     @property
     def description(self) -> str:
         """A readable summary of the active filters, including how the search term was interpreted."""
-        filters = {name: value for name, value in self.chosen.filters.items() if name != "since"}
+        filters = {name: value for name, value in self.chosen.filters.items() if name not in SCAN_LIMITS}
         return ChosenRuns(filters, self.chosen.at).in_words(self.queryset.db)
 
     @property
@@ -197,8 +202,9 @@ class BoundedList(RowLinks):
         if filters.keys() <= {"status"}:
             return count_statuses(using, pagination.MAX_ROWS)
         counts = {}
+        # Like its link, each tab finds its own cutoff for finished runs, unless the user has chosen one.
+        kept = {name: value for name, value in filters.items() if name != "since" or name in self.params}
         for status in () if self.counts_url else TABS:
-            kept = {name: value for name, value in filters.items() if name not in _list_dropped(status)}
             chosen = ChosenRuns.limit_scan(kept | {"status": status}, self.chosen.at, using)
             rows = chosen.filter(WorkflowStatus.objects.using(using))
             counts[status] = Tally.capped(rows[: pagination.MAX_ROWS + 1].count(), pagination.MAX_ROWS)
@@ -215,7 +221,7 @@ class BoundedList(RowLinks):
         return tabs
 
     def _link_to_status(self, status: str | None) -> str:
-        return str(self.get_query_string({"status": status, **dict.fromkeys(_list_dropped(status))}))
+        return str(self.get_query_string({"status": status, ORDER_VAR: None, COUNTS_VAR: None}))
 
     @property
     def time_range(self) -> dict[str, str]:
@@ -232,7 +238,7 @@ class BoundedList(RowLinks):
     @property
     def hidden_fields(self) -> list[tuple[str, str]]:
         """The (name, value) pairs for the search form's hidden inputs, which preserve the other filters."""
-        shown = {"q", "since", *RANGE_FILTERS}
+        shown = {"q", *SCAN_LIMITS, *RANGE_FILTERS}
         return [(name, value) for name, value in self.params.items() if name not in shown]
 
     @property
@@ -240,25 +246,20 @@ class BoundedList(RowLinks):
         return list(self.paginator.get_elided_page_range(self.page_num))
 
     @property
-    def scanned_back_to(self) -> SafeString | str:
-        """How far back the search looked for finished runs, as a `<time>` element.
-
-        This is "" if the search has no cutoff time, or if no run is older than the cutoff.
-        """
+    def scanned_back_to(self) -> dict[str, SafeString]:
+        """The cutoff of each filter in SCAN_LIMITS that some run is older than, as a `<time>` element."""
         runs = WorkflowStatus.objects.using(self.queryset.db)
-        return moment(self.since) if self.since and runs.filter(created_at__lt=self.since).exists() else ""
+        return {
+            name: moment(at) for name, at in self.cutoffs.items() if runs.filter(created_at__lt=at).exists()
+        }
 
     @property
     def further_back(self) -> str:
-        """The query string that repeats this search with an earlier cutoff, to find older finished runs."""
+        """The query string that repeats this search with earlier cutoffs, to find older runs."""
         at = self.chosen.at
-        since = at - min(FURTHER * (at - (self.since or at)), at - datetime.fromtimestamp(0, UTC))
-        return str(self.get_query_string({"since": since.isoformat()}))
-
-
-def _list_dropped(status: str | None) -> list[str]:
-    """Return the names of the query parameters to omit from the link of the tab for `status`."""
-    return [ORDER_VAR, COUNTS_VAR, "since", *(["error"] if status != Status.ERROR else [])]
+        longest = at - datetime.fromtimestamp(0, UTC)
+        earlier = {name: at - min(FURTHER * (at - cutoff), longest) for name, cutoff in self.cutoffs.items()}
+        return str(self.get_query_string({name: cutoff.isoformat() for name, cutoff in earlier.items()}))
 
 
 def format_message(error: str | None, workflow: str) -> str:

@@ -36,9 +36,10 @@ from django_durable.database import statements
 from django_durable.inspection.filters import Filters, build_condition
 from django_durable.inspection.payloads import Payload
 from django_durable.inspection.search import (
+    BROAD,
     INDEXED,
     SCANNED,
-    has_attribute,
+    matches_by_index,
     matches_search,
     parse_search,
     with_kind,
@@ -83,9 +84,10 @@ SEARCH_WORDS = {
     "stopped": gettext_lazy("stopped at '%(term)s'"),
     "attribute": gettext_lazy("attribute %(term)s"),
     "argument": gettext_lazy("argument %(term)s"),
-    "anywhere": gettext_lazy("attribute, argument or text '%(term)s'"),
-    "contains": gettext_lazy("id, workflow or topic contains '%(term)s'"),
-    "text": gettext_lazy("id, workflow, topic, arguments, attributes or error contain '%(term)s'"),
+    "contains": gettext_lazy("'%(term)s' in the id, workflow, queue, keys, topic or class of error"),
+    "unredacted": gettext_lazy("'%(term)s' anywhere but in arguments and error messages"),
+    "anywhere": gettext_lazy("'%(term)s' anywhere"),
+    "text": gettext_lazy("'%(term)s' in the arguments, attributes or error"),
 }
 SPANS = {
     "hour": (timedelta(hours=1), gettext_lazy("in the last hour")),
@@ -96,6 +98,7 @@ SPANS = {
 BY_END = frozenset({Status.ERROR, Status.CANCELLED, PARKED, TIMED_OUT, UNDO_FAILED})
 END_FILTERS = ("ended", "ended_after", "ended_before")
 RANGE_FILTERS = ("ended_after", "ended_before", "created_after", "created_before")
+SCAN_LIMITS = ("since", "unfinished_since")
 # These conditions match those of the partial indexes, so that each index can be used to find a queue's runs.
 NOT_ENDED = (
     Q(line__isnull=False)
@@ -167,25 +170,23 @@ class ChosenRuns:
     def limit_scan(cls, filters: dict[str, str], at: datetime, using: str) -> ChosenRuns:
         """Return a ChosenRuns for `filters`, restricted to recent runs if the search would be too slow.
 
-        The restriction is an extra filter, `since`, which excludes old finished runs.
+        The restrictions are extra filters: `since` excludes old finished runs, and `unfinished_since` the
+        older part of a large backlog.
         """
-        since = _find_scan_limit(filters, at, using)
-        return cls(filters | {"since": since.isoformat()} if since else filters, at)
+        limits = {
+            "since": _find_scan_limit(filters, at, using),
+            "unfinished_since": _find_backlog_limit(filters, using),
+        }
+        return cls(filters | {name: limit.isoformat() for name, limit in limits.items() if limit}, at)
 
     @property
-    def searches_anywhere(self) -> bool:
-        return self.filters.get("q", "").startswith("anywhere:")
+    def searches_broadly(self) -> bool:
+        return self.filters.get("q", "").partition(":")[0] in BROAD
 
-    @property
-    def at_any_age(self) -> Q:
-        """A query condition for the runs that a search includes even if it is limited to recent runs.
-
-        These are the ones that an index finds cheaply: unfinished runs and, if the search term starts with
-        `anywhere:`, runs with a matching attribute.
-        """
-        if self.searches_anywhere:
-            return NOT_ENDED | has_attribute(self.filters["q"].removeprefix("anywhere:"))
-        return NOT_ENDED
+    def find_by_index(self, using: str) -> Q:
+        """Return a query condition for the runs that a limited search finds at any age, through an index."""
+        term = self.filters.get("q", "")
+        return matches_by_index(term if statements.is_storable(term) else "", using)
 
     def rows(self, using: str) -> QuerySet[Any]:
         """Return the runs that match the filters and haven't changed since they were selected."""
@@ -208,13 +209,16 @@ class ChosenRuns:
         if (parsed := FILTERS[name].parse(value, self.at)) is None:
             return None
         condition = build_condition(Filters(**{FILTERS[name].argument: parsed}), using)
-        return condition | self.at_any_age if name == "since" else condition
+        if name in SCAN_LIMITS:
+            unaffected = NOT_ENDED if name == "since" else Q(completed_at__isnull=False)
+            return condition | unaffected | self.find_by_index(using)
+        return condition
 
     def in_words(self, using: str) -> str:
         """Describe the filters for the confirmation page and the admin history."""
         words = {name: FILTERS[name].words(value, using) for name, value in self.filters.items()}
-        if self.searches_anywhere and "since" in words:
-            words["since"] = _("%(recent)s or with that attribute") % {"recent": words["since"]}
+        for name in words.keys() & SCAN_LIMITS if self.searches_broadly else ():
+            words[name] = _("%(recent)s or an exact match") % {"recent": words[name]}
         return ", ".join(words.values())
 
 
@@ -244,7 +248,7 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
     slow = (filters.keys() | {kind}) & {*SCANNED, *CHEAP}
     if error and ":" not in error and slow <= {"error", *CHEAP}:
         return None  # The cause has an index, so a retry of all runs with one error leaves none out.
-    is_indexed = filters.keys() & FOUND_BY_INDEX or kind in (*INDEXED, "attribute", "about", "stopped")
+    is_indexed = filters.keys() & FOUND_BY_INDEX or kind in INDEXED
     is_active = STATUSES_OF_LABELS.get(status or "", {status}) <= ACTIVE
     if not slow or is_indexed or is_active or (status == Status.ERROR and "name" in filters):
         return None
@@ -256,6 +260,18 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
     most = MAX_SCANNED if slow <= CHEAP else MAX_SEARCHED
     created: QuerySet[Any, datetime] = rows.values_list("created_at", flat=True)
     return created[most : most + 1].first()
+
+
+def _find_backlog_limit(filters: Mapping[str, str], using: str) -> datetime | None:
+    """Return the creation time before which a search for text should ignore unfinished runs, if any."""
+    reads_text = filters.get("q", "").partition(":")[0] in ("argument", "text", *BROAD)
+    if not reads_text or filters.keys() & {*FOUND_BY_INDEX, "unfinished_since"} - {"since"}:
+        return None
+    runs = WorkflowStatus.objects.using(using).filter(NOT_ENDED).order_by()
+    if not runs[MAX_SCANNED:].exists():
+        return None
+    created: QuerySet[Any, datetime] = runs.order_by("-created_at").values_list("created_at", flat=True)
+    return created[MAX_SCANNED : MAX_SCANNED + 1].first()
 
 
 @dataclass(frozen=True, slots=True)
@@ -345,6 +361,7 @@ FILTERS = {
     ),
     "executor": Filter("executor", lambda value, using: _("on worker '%(id)s'") % {"id": value}),
     "since": _bound("created_after", gettext_lazy("created since %(time)s or unfinished")),
+    "unfinished_since": _bound("created_after", gettext_lazy("created since %(time)s or finished")),
     "q": Filter("search", _search_in_words),
 }
 FOUND_BY_INDEX = frozenset({"schedule", "parent", "about", "executor", "since"})

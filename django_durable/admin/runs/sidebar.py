@@ -58,7 +58,7 @@ def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
 
 def list_names() -> list[str]:
     """Return the names of all workflows and tasks, the project's own first."""
-    from django_durable.inspection.search import list_workflow_names
+    from django_durable.inspection.payload_search import list_workflow_names
 
     return sorted(list_workflow_names(), key=lambda name: (name.startswith(INTERNAL), name))
 
