@@ -81,6 +81,8 @@ DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
 
 DURABLE = {
     "QUEUES": {"orders": {}, "imports": {"concurrency": 2}},
+    # The payment provider accepts this many requests, from all workers together.
+    "LIMITS": {"payments": {"rate_limit": 100, "rate_period": 1}},
     "LEASE": env.float("DURABLE_LEASE", 30),
 }
 

@@ -1,9 +1,10 @@
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from django.contrib import admin
-from django.db.models import Model
+from django.db.models import Model, QuerySet
 from django.http import HttpRequest
 
 from django_durable.admin import RunsPanel, batch_action
@@ -60,7 +61,16 @@ class OrderAdmin(RunsPanel, ReadOnlyAdmin):
     list_display = ["number", "email", "state", "total", "created_at"]
     list_filter = ["state", "card"]
     search_fields = ["=id", "email"]
+    search_help_text = "An order number, such as W-00045, or an email address."
     inlines = [OrderLineInline]
+
+    def get_search_results(
+        self, request: HttpRequest, queryset: QuerySet[Model], search_term: str
+    ) -> tuple[QuerySet[Model], bool]:
+        """Accept the number that the customer sees in place of the primary key."""
+        if number := re.fullmatch(r"(?:order\s+)?W-?(\d{1,18})\.?", search_term.strip(), re.IGNORECASE):
+            return queryset.filter(pk=int(number[1])), False
+        return super().get_search_results(request, queryset, search_term)
 
     def has_delete_permission(self, request: HttpRequest, obj: object = None) -> bool:
         """Deleting an order cancels its runs. One that has shipped is protected by its shipment."""

@@ -8,12 +8,14 @@ from django.conf import settings
 from django.core.mail import EmailMessage
 from django.template.loader import render_to_string
 
+from shop import gateway
 from shop.models import Order
 
 
 def send_confirmation(order: Order, idempotency_key: str) -> None:
     """Tell the customer that the order has been shipped or declined."""
-    text = render_to_string("shop/confirmation.txt", {"order": order})
+    was_charged = order.state == Order.State.DECLINED and gateway.find_charge(order.number) is not None
+    text = render_to_string("shop/confirmation.txt", {"order": order, "was_charged": was_charged})
     subject, _, body = text.partition("\n")
     EmailMessage(
         subject=subject,

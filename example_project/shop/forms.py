@@ -1,11 +1,28 @@
 from __future__ import annotations
 
+from typing import Any
+from uuid import UUID, uuid4, uuid5
+
 from django import forms
 
 from shop.models import Order
 
 
-class BuyForm(forms.Form):
+class OnceForm(forms.Form):
+    """A form that can tell a repeated submission, as after a double click, from a new one."""
+
+    token = forms.UUIDField(required=False, widget=forms.HiddenInput)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, initial={"token": uuid4()}, **kwargs)
+
+    @property
+    def submission(self) -> UUID:
+        """An id for this rendering of the form and its values. Going back and changing one gives a new id."""
+        return uuid5(self.cleaned_data["token"] or uuid4(), repr(self.cleaned_data))
+
+
+class BuyForm(OnceForm):
     """The checkout form for a single product."""
 
     quantity = forms.IntegerField(min_value=1, max_value=20, initial=1)
@@ -17,7 +34,7 @@ class BuyForm(forms.Form):
     card = forms.ChoiceField(label="Test card", choices=Order.Card.choices, initial=Order.Card.WORKS)
 
 
-class QuestionForm(forms.Form):
+class QuestionForm(OnceForm):
     """A question to support about one order."""
 
     question = forms.CharField(

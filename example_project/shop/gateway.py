@@ -35,13 +35,17 @@ def charge(order_number: str, amount: Decimal, card: str, *, idempotency_key: st
 
 
 def find_charge(order_number: str) -> Payment | None:
-    return Payment.objects.using("outside").filter(order_number=order_number).order_by("pk").first()
+    return Payment.objects.using("outside").filter(order_number=order_number, amount__gte=0).first()
 
 
-def refund(order_number: str, amount: Decimal) -> str:
-    """Refund an order at most once, and return the provider's reference."""
+def find_refund(order_number: str) -> Payment | None:
+    return Payment.objects.using("outside").filter(order_number=order_number, amount__lt=0).first()
+
+
+def refund(charge: Payment) -> bool:
+    """Refund a charge at most once. Return False if an earlier request has already done so."""
     time.sleep(settings.SHOP_GATEWAY_SECONDS)
-    return _record_payment(order_number, -amount, f"refund-{order_number}").reference
+    return _record_payment(charge.order_number, -charge.amount, f"refund-{charge.order_number}").requests == 1
 
 
 def _record_payment(order_number: str, amount: Decimal, idempotency_key: str) -> Payment:

@@ -61,5 +61,11 @@ async def look_up(ctx: RunContext[int]) -> str:
 async def refund(ctx: RunContext[int], reason: str) -> str:
     """Refund the order. The reason is shown to the person who approves the refund."""
     order = await Order.objects.aget(pk=ctx.deps)
-    await sync_to_async(gateway.refund)(order.number, order.total)
-    return f"We have refunded €{order.total} for order {order.number}."
+    if order.state == Order.State.PLACED:  # Its workflow may still charge the card, or ship the prints.
+        return f"Order {order.number} hasn't been shipped yet, so we haven't refunded it."
+    payment = await sync_to_async(gateway.find_charge)(order.number)
+    if payment is None:
+        return f"You weren't charged for order {order.number}, so there is nothing to refund."
+    if not await sync_to_async(gateway.refund)(payment):
+        return f"Order {order.number} has already been refunded."
+    return f"We have refunded €{payment.amount} for order {order.number}."

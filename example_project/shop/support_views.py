@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 
+from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.cache import never_cache
@@ -12,7 +13,7 @@ from django.views.decorators.http import require_GET, require_POST
 
 from django_durable import read_stream
 from django_durable.models import WorkflowStatus
-from shop import orders
+from shop import orders, progress
 from shop.forms import QuestionForm
 from shop.models import Order
 
@@ -22,13 +23,17 @@ def ask(request: HttpRequest, pk: int) -> HttpResponse:
     """Enqueue the question for the support agent."""
     order, form = get_object_or_404(Order, pk=pk), QuestionForm(request.POST)
     if not form.is_valid():
+        messages.error(request, "Please write a question of at most 500 characters.")
         return redirect(order)
-    return redirect("shop:question", orders.ask_support(order, form.cleaned_data["question"]))
+    return redirect(
+        "shop:question", orders.ask_support(order, form.cleaned_data["question"], form.submission)
+    )
 
 
+@never_cache
 @require_GET
 def question(request: HttpRequest, run_id: str) -> HttpResponse:
-    return render(request, "shop/question.html", {"run_id": _check_run_id(run_id)})
+    return render(request, "shop/question.html", {"question": progress.get_question(_check_run_id(run_id))})
 
 
 @never_cache
@@ -41,7 +46,7 @@ def events(request: HttpRequest, run_id: str) -> StreamingHttpResponse:
 def _stream_events(run_id: str) -> Iterator[str]:
     for value in read_stream(run_id, "support"):
         yield f"data: {json.dumps(value)}\n\n"
-    yield "event: end\ndata:\n\n"
+    yield f"event: end\ndata: {json.dumps(progress.get_question(run_id).apology)}\n\n"
 
 
 def _check_run_id(run_id: str) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from django_durable import workflow_id
 from django_durable.tasks import task
 from shop import emails
 from shop.models import Order
@@ -11,4 +12,4 @@ from shop.models import Order
 @task(name="shop.tasks.send_letter_again", max_attempts=5, unique="{order_id}")
 def resend_confirmation(order_id: int) -> None:
     order = Order.objects.get(pk=order_id)
-    emails.send_confirmation(order, f"{order.number}-again")
+    emails.send_confirmation(order, f"{order.number}-again-{workflow_id()}")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from django.contrib import messages
 from django.core.paginator import Page, Paginator
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse, JsonResponse
@@ -12,8 +13,8 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_GET, require_http_methods, require_POST
 
 from django_durable.run_progress import progress_of
-from shop import catalogue, orders, progress, tasks
-from shop.forms import BuyForm, QuestionForm
+from shop import catalogue, gateway, orders, progress
+from shop.forms import BuyForm, OnceForm, QuestionForm
 from shop.models import CatalogueImport, Order, Product
 
 
@@ -32,7 +33,8 @@ def product_detail(request: HttpRequest, sku: str) -> HttpResponse:
     form = BuyForm(request.POST or None, label_suffix="")
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
-        return redirect(orders.place_order(data["email"], data["card"], [(product, data["quantity"])]))
+        basket = [(product, data["quantity"])]
+        return redirect(orders.place_order(data["email"], data["card"], basket, form.submission))
     return render(request, "shop/product.html", {"product": product, "form": form})
 
 
@@ -54,7 +56,10 @@ def order_detail(request: HttpRequest, pk: int) -> HttpResponse:
         {
             "order": order,
             "progress": progress.get_order_progress(order),
-            "question": QuestionForm(),
+            "refund": gateway.find_refund(order.number),
+            "questions": progress.list_questions(order),
+            "resend_form": OnceForm(auto_id=False),
+            "question_form": QuestionForm(),
         },
     )
 
@@ -62,8 +67,12 @@ def order_detail(request: HttpRequest, pk: int) -> HttpResponse:
 @require_POST
 def resend_confirmation(request: HttpRequest, pk: int) -> HttpResponse:
     """Enqueue another copy of an order's confirmation email."""
-    order = get_object_or_404(Order, pk=pk)
-    tasks.resend_confirmation.using(about=order).enqueue(order.pk)
+    order, form = get_object_or_404(Order, pk=pk), OnceForm(request.POST)
+    if order.state == Order.State.PLACED:
+        messages.error(request, "We will email you as soon as the order is complete.")
+    elif form.is_valid():
+        orders.resend_confirmation(order, form.submission)
+        messages.success(request, f"We will send the email to {order.masked_email} again.")
     return redirect(order)
 
 
@@ -78,9 +87,10 @@ def order_progress(request: HttpRequest, pk: int) -> JsonResponse:
 @require_http_methods(["GET", "POST"])
 def import_list(request: HttpRequest) -> HttpResponse:
     """List the catalogue imports, or start a new one."""
-    if request.method == "POST":
-        return redirect(orders.start_import())
+    if request.method == "POST" and (form := OnceForm(request.POST)).is_valid():
+        return redirect(orders.start_import(submission=form.submission))
     context = {
+        "form": OnceForm(),
         "source": catalogue.SOURCE,
         "release": catalogue.release(),
         "rows": len(catalogue.rows()),

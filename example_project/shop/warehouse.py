@@ -22,6 +22,8 @@ class OutOfStock(Exception):
 
 def reserve(order: Order) -> None:
     """Reserve the stock for an order, or raise `OutOfStock`."""
+    if order.movements.exists():  # Another run of this order has reserved it.
+        return
     wanted = Counter[int]()
     for line in order.lines.all():
         wanted[line.product_id] += line.quantity

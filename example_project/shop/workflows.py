@@ -2,6 +2,9 @@
 
 A workflow function is replayed from the top after a crash or a wait, so it only decides which steps to call.
 Queries and other side effects belong in the steps, whose results are recorded.
+
+A step's record keeps one run from repeating it. But staff can also resume or fork a run, so what must happen
+only once for each order is guarded by the order's own row.
 """
 
 from __future__ import annotations
@@ -73,38 +76,54 @@ def send_confirmation(order_id: int) -> None:
 
 @step(atomic=True)
 def release(order_id: int) -> None:
+    _prevent_shipping(order_id)
     # Deleting an order cancels its run, so an undo can't rely on loading the order.
     warehouse.release(Order(pk=order_id))
+
+
+def _prevent_shipping(order_id: int) -> None:
+    """Decline the order unless it has shipped, so that no other run ships what is being undone."""
+    Order.objects.filter(pk=order_id, state=Order.State.PLACED).update(state=Order.State.DECLINED)
+
+
+def _lock_open_order(order_id: int) -> Order:
+    order = Order.objects.select_for_update().get(pk=order_id)
+    order.check_open()
+    return order
 
 
 @step(atomic=True, undo=release)
 def reserve(order_id: int) -> None:
     """Reserve the stock. An atomic step commits its writes with its record, so they happen exactly once."""
-    warehouse.reserve(Order.objects.get(pk=order_id))
+    warehouse.reserve(_lock_open_order(order_id))
 
 
-@step(max_attempts=5)
+@step(max_attempts=5, limit_key="payments")
 def refund(order_id: int) -> None:
     """Refund the order's charge, if there is one. Even a request that failed may have charged the card."""
+    _prevent_shipping(order_id)
     payment = gateway.find_charge(Order(pk=order_id).number)
     # A run can be cancelled at any time, even between its last step and its end.
     if payment and not Shipment.objects.filter(order_id=order_id).exists():
         logger.info("Refunding payment %s", payment.reference)
-        gateway.refund(payment.order_number, payment.amount)
+        gateway.refund(payment)
 
 
-@step(max_attempts=5, interval=0.5, retry_on=gateway.GatewayTimeout, undo=refund)
+@step(max_attempts=5, interval=0.5, retry_on=gateway.GatewayTimeout, limit_key="payments", undo=refund)
 def charge(order_id: int, *, idempotency_key: str = "") -> str:
     """Charge the card. The provider can't join a transaction, so the key is what makes a retry safe."""
+    # A fork gets new keys, so the order keeps the first one.
+    Order.objects.filter(pk=order_id, payment_key="").update(payment_key=idempotency_key)
     order = Order.objects.get(pk=order_id)
-    key = idempotency_key or order.number  # There is no key if the step is called outside a workflow.
+    order.check_open()
+    key = order.payment_key or order.number  # There is no key if the step is called outside a workflow.
     logger.info("Charging %s for order %s", order.total, order.number)
     return gateway.charge(order.number, order.total, order.card, idempotency_key=key)
 
 
 @step(atomic=True)
 def ship(order_id: int, payment_reference: str) -> str:
-    return warehouse.ship(Order.objects.get(pk=order_id), payment_reference).tracking_number
+    return warehouse.ship(_lock_open_order(order_id), payment_reference).tracking_number
 
 
 @step
@@ -114,14 +133,16 @@ def order_exists(order_id: int) -> bool:
 
 @step(atomic=True)
 def decline(order_id: int, reason: str) -> None:
-    unshipped = Order.objects.filter(pk=order_id, state=Order.State.PLACED)
+    unshipped = Order.objects.filter(pk=order_id, note="").exclude(state=Order.State.SHIPPED)
     unshipped.update(state=Order.State.DECLINED, note=reason)
 
 
 @step(max_attempts=5)
 def confirm(order_id: int, *, idempotency_key: str = "") -> None:
     order = Order.objects.get(pk=order_id)
-    emails.send_confirmation(order, idempotency_key or order.number)
+    if order.emailed_at is None:  # The failure handler is called again if a restarted run fails.
+        emails.send_confirmation(order, idempotency_key or order.number)
+        Order.objects.filter(pk=order_id).update(emailed_at=timezone.now())
 
 
 @workflow(name="shop.import_catalogue", queue="imports")

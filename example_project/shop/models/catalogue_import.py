@@ -15,6 +15,7 @@ class CatalogueImport(models.Model):
     chunk_size = models.PositiveIntegerField(default=500)
     created_at = models.DateTimeField(auto_now_add=True)
     finished_at = models.DateTimeField(null=True, blank=True)
+    submission = models.UUIDField(null=True, unique=True, editable=False)  # See shop.forms.OnceForm.
 
     class Meta:
         ordering = ["-pk"]

@@ -3,12 +3,17 @@
 from __future__ import annotations
 
 from decimal import Decimal
+from typing import Any
 
 from django.db import models
 from django.urls import reverse
 
 from django_durable import Runs
 from shop.models.product import Product
+
+
+class OrderClosed(Exception):
+    """The order has been shipped or declined, which is final."""
 
 
 class Order(models.Model):
@@ -32,6 +37,9 @@ class Order(models.Model):
     note = models.CharField(max_length=200, blank=True, help_text="Why it was declined.")
     total = models.DecimalField(max_digits=10, decimal_places=2, default=Decimal(0))
     created_at = models.DateTimeField(auto_now_add=True)
+    submission = models.UUIDField(null=True, unique=True, editable=False)  # See shop.forms.OnceForm.
+    payment_key = models.CharField(max_length=255, blank=True, editable=False)
+    emailed_at = models.DateTimeField(null=True, blank=True)
 
     runs = Runs(on_delete="cancel")
 
@@ -44,6 +52,14 @@ class Order(models.Model):
     def get_absolute_url(self) -> str:
         return reverse("shop:order", args=[self.pk])
 
+    def check_open(self) -> None:
+        """Raise `OrderClosed` unless the order still has to be fulfilled.
+
+        Staff can resume, rewind or fork a run at any time, so each step asks this before it acts.
+        """
+        if self.state != self.State.PLACED:
+            raise OrderClosed(f"{self} has already been {self.state}. Place a new order instead.")
+
     @property
     def number(self) -> str:
         """The order number that the customer sees."""
@@ -53,6 +69,11 @@ class Order(models.Model):
     def workflow_id(self) -> str:
         """The id of the order's run. A fixed id prevents the order from being fulfilled twice."""
         return f"order-{self.pk}"
+
+    @property
+    def run_options(self) -> dict[str, Any]:
+        """The options that link a run to the order, and let the admin's search find it by the number."""
+        return {"about": self, "attributes": {"order": self.pk, "number": self.number}}
 
     @property
     def masked_email(self) -> str:

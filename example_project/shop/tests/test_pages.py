@@ -18,6 +18,7 @@ from shop.tests.utils import create_order, create_products
 
 
 class ShopTests(TestCase):
+    databases = {"default", "outside"}
     heathrow: Product
 
     @classmethod
@@ -49,6 +50,32 @@ class ShopTests(TestCase):
         workflow = WorkflowStatus.objects.get(pk=order.workflow_id)
         assert (workflow.name, workflow.queue, workflow.status) == ("shop.fulfil", "orders", Status.QUEUED)
 
+    def read_token(self, path: str) -> dict[str, str]:
+        return {"token": re.findall(r'name="token" value="(.+?)"', self.client.get(path).text)[0]}
+
+    def test_a_form_that_is_submitted_again_places_no_second_order(self) -> None:
+        token = self.read_token(self.heathrow.get_absolute_url())
+        assert self.buy(**token)["Location"] == self.buy(**token)["Location"]
+        assert (Order.objects.count(), WorkflowStatus.objects.count()) == (1, 1)
+        self.buy(**token, quantity=3)  # The customer has gone back to order something else.
+        self.buy(**self.read_token(self.heathrow.get_absolute_url()))
+        assert Order.objects.count() == 3
+
+    def test_a_form_that_is_submitted_again_starts_no_second_import_or_question(self) -> None:
+        order = create_order(self.heathrow).get_absolute_url()
+        for page, path in (("/imports/", "/imports/"), (order, f"{order}question/")):
+            form = {**self.read_token(page), "question": "Where is it?"}
+            assert self.client.post(path, form)["Location"] == self.client.post(path, form)["Location"]
+        assert (CatalogueImport.objects.count(), WorkflowStatus.objects.count()) == (1, 2)
+
+    def test_the_number_finds_the_order_and_its_run_in_the_admin(self) -> None:
+        self.client.force_login(User.objects.create_superuser("admin"))
+        order, _other = (orders.place_order("ada@example.com", "works", [(self.heathrow, 1)]) for _ in "12")
+        for path, key in (("shop/order", order.pk), ("durable/workflowstatus", order.workflow_id)):
+            for term in (order.number, f" {order.number.lower()} "):
+                found = self.client.get(f"/admin/{path}/", {"q": term}).context["cl"].result_list
+                assert [each.pk for each in found] == [key]
+
     def test_an_invalid_form_creates_no_order(self) -> None:
         for change in ({"quantity": 0}, {"quantity": 21}, {"email": "ada"}, {"card": "gold"}):
             with self.subTest(change):
@@ -76,9 +103,10 @@ class ShopTests(TestCase):
         order.save()
         url = f"{order.get_absolute_url()}letter/"
         self.assertContains(self.client.get(order.get_absolute_url()), f'action="{url}"')
+        token = self.read_token(order.get_absolute_url())
         for _ in range(2):
-            self.assertRedirects(self.client.post(url), order.get_absolute_url())
-        drain()
+            self.assertContains(self.client.post(url, token, follow=True), "We will send the email")
+            drain()
         [email] = mail.outbox
         assert email.to == ["ada@example.com"]
 

@@ -6,16 +6,17 @@ import json
 from importlib.util import find_spec
 from unittest import skipUnless
 
-from django.contrib.auth.models import User
-from django.test import TestCase
+from django.test import TestCase, override_settings
 
-from django_durable import get_event, send
+from django_durable import get_event, retrieve, send
 from django_durable.testing import drain
+from shop import gateway
 from shop.models import Order, Payment
 from shop.tests.utils import create_order, create_products
 
 
 @skipUnless(find_spec("pydantic_ai"), "needs the extra pydantic-ai")
+@override_settings(SHOP_GATEWAY_SECONDS=0)
 class SupportTests(TestCase):
     databases = {"default", "outside"}
     order: Order
@@ -33,7 +34,7 @@ class SupportTests(TestCase):
 
     def values(self, url: str) -> list[dict[str, str]]:
         text = self.client.get(f"{url}events/").getvalue().decode()
-        return [json.loads(line[6:]) for line in text.split("\n") if line.startswith("data: ")]
+        return [json.loads(line[6:]) for line in text.split("\n") if line.startswith("data: {")]
 
     def test_the_answer_is_streamed_to_the_page(self) -> None:
         url = self.ask("Where is my print?")
@@ -43,18 +44,36 @@ class SupportTests(TestCase):
         answer = "".join(value.get("text", "") for value in values)
         assert answer.strip().endswith(f"Order {self.order.number} for €{self.order.total} is placed.")
 
-    def test_a_refund_waits_for_a_person_in_the_admin(self) -> None:
-        url = self.ask("My print arrived torn")
-        run_id = url.rstrip("/").rpartition("/")[2]
+    def approve_refund(self) -> str:
+        """Ask for a refund, approve it, and return the answer."""
+        run_id = self.ask("My print arrived torn").split("/")[-2]
         assert [call["tool"] for call in get_event(run_id, "approval")] == ["refund"]
+        send(run_id, True, "approval refund")
+        drain()
+        return str(retrieve(run_id).result())
+
+    def test_a_shipped_order_is_refunded_once(self) -> None:
+        gateway.charge(self.order.number, self.order.total, self.order.card, idempotency_key="key")
+        Order.objects.update(state=Order.State.SHIPPED)
+        assert "have refunded" in self.approve_refund()
+        assert "already been refunded" in self.approve_refund()
+        amounts = Payment.objects.using("outside").order_by("pk").values_list("amount", flat=True)
+        assert list(amounts) == [self.order.total, -self.order.total]
+        page = self.client.get(self.order.get_absolute_url())
+        self.assertContains(page, "<dt>Refunded</dt>")
+        self.assertContains(page, "My print arrived torn", count=3)  # once as the placeholder
+
+    def test_an_order_that_was_never_charged_is_not_refunded(self) -> None:
+        assert "hasn't been shipped" in self.approve_refund()
+        Order.objects.update(state=Order.State.DECLINED)
+        assert "nothing to refund" in self.approve_refund()
         assert not Payment.objects.using("outside").exists()
 
-        self.client.force_login(User.objects.create_superuser("admin"))
-        send = f"/admin/durable/workflowstatus/{run_id}/send/"
-        self.client.post(send, {"topic": "approval refund", "message": "true"})
-        drain()
-        assert Payment.objects.using("outside").get().amount == -self.order.total
-        assert "have refunded" in "".join(value.get("text", "") for value in self.values(url))
+    def test_the_customer_is_told_if_the_run_is_cancelled(self) -> None:
+        url = self.ask("My print arrived torn")
+        retrieve(url.split("/")[-2]).cancel()
+        assert "Please ask again" in self.client.get(f"{url}events/").getvalue().decode()
+        self.assertContains(self.client.get(self.order.get_absolute_url()), "Please ask again")
 
     def test_the_customer_is_told_if_the_refund_is_refused(self) -> None:
         url = self.ask("My print arrived torn")

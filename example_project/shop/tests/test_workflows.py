@@ -89,6 +89,47 @@ class FulfilTests(TestCase):
         assert (order.state, self.on_hand()) == (Order.State.SHIPPED, 7)
         assert Payment.objects.using("outside").get().amount == order.total
 
+    def outcome(self, order: Order) -> tuple[str, int, int, list[Decimal], int]:
+        """Return the order's state, its parcels, the stock, its payments as shares, and its emails."""
+        order.refresh_from_db()
+        shares = [each.amount / order.total for each in Payment.objects.using("outside").order_by("pk")]
+        return order.state, order.shipments.count(), self.on_hand(), shares, len(mail.outbox)
+
+    def test_a_declined_order_stays_declined_if_its_run_is_resumed_or_forked(self) -> None:
+        order = create_order(self.heathrow)
+        run = fulfil.using(id=order.workflow_id).enqueue(order.pk)
+        for command in (run.cancel, run.resume, run.retry, run.fork):
+            command()
+            drain()
+            assert self.outcome(order) == ("declined", 0, 10, [], 1)
+            assert progress.get_order_progress(order).state == "Declined"
+
+    def test_a_shipped_order_is_not_repeated_if_its_run_is_forked_or_rewound(self) -> None:
+        order = self.fulfil()
+        run = retrieve(order.workflow_id)
+        for command in (run.fork, lambda: run.rewind(2)):
+            command()
+            drain()
+            assert self.outcome(order) == ("shipped", 1, 9, [1], 1)
+            assert progress.get_order_progress(order).state == "Shipped"
+
+    def test_a_fork_that_overtakes_its_run_charges_and_ships_once(self) -> None:
+        with mock.patch("shop.warehouse.ship", side_effect=Snooze(3600)):
+            order = self.fulfil()
+        run = retrieve(order.workflow_id)
+        for command in (run.fork, run.cancel):
+            command()
+            drain()
+            assert self.outcome(order) == ("shipped", 1, 9, [1], 1)
+
+    def test_a_refunded_order_is_not_charged_again_by_a_fork(self) -> None:
+        with fail_step(ship, OSError):
+            order = self.fulfil()
+        retrieve(order.workflow_id).fork()
+        drain()
+        assert self.outcome(order) == ("declined", 0, 10, [1, -1], 1)
+        assert "is being refunded" in mail.outbox[0].body
+
     def test_an_order_that_exceeds_the_stock_reserves_nothing(self) -> None:
         order = self.fulfil(quantity=11)
         assert order.note == "only 10 of LHR left, 11 ordered"

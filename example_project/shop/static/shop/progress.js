@@ -3,6 +3,7 @@
 
 const list = document.querySelector("[data-progress]");
 const badge = document.querySelector("[data-badge]");
+const stale = document.querySelector("[data-stale]");
 const POLL_INTERVAL = 600;
 
 function showStages(stages) {
@@ -21,19 +22,21 @@ function showStages(stages) {
 async function poll() {
   let delay = POLL_INTERVAL;
   try {
-    const response = await fetch(list.dataset.progress, { headers: { Accept: "application/json" } });
+    const response = await fetch(list.dataset.progress, { signal: AbortSignal.timeout(10_000) });
     if (!response.ok) throw new Error(response.status);
     const progress = await response.json();
     if (progress.ended) {
       location.reload();
       return;
     }
+    showStages(progress.stages);
     badge.textContent = progress.state;
     badge.dataset.tone = progress.tone;
-    showStages(progress.stages);
+    stale.hidden = true;
     const hint = document.querySelector(".hint");
     if (hint) hint.hidden = progress.state !== "Queued";
   } catch {
+    stale.hidden = false;
     delay = 5 * POLL_INTERVAL; // the server may be restarting
   }
   setTimeout(poll, delay);

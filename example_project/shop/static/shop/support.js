@@ -2,7 +2,8 @@
 "use strict";
 
 const list = document.querySelector("[data-events]");
-const events = new EventSource(list.dataset.events);
+const stale = document.querySelector("[data-stale]");
+const RETRY_DELAY = 3000;
 const TOOLS = {
   look_up: ["Looking up your order", "…"],
   refund: ["Refunding your order", "waiting for the shop's approval"],
@@ -22,7 +23,7 @@ function add(title, note, state) {
 
 let answer = null;
 
-events.onmessage = ({ data }) => {
+function show({ data }) {
   const value = JSON.parse(data);
   if ("question" in value) {
     add(value.question, "you", "done");
@@ -35,11 +36,41 @@ events.onmessage = ({ data }) => {
     answer ??= add("", "support", "done");
     answer.querySelector(".title").textContent += value.text;
   } else if ("tool" in value) {
-    add(...TOOLS[value.tool], "running").dataset.call = value.id;
+    add(...(TOOLS[value.tool] ?? ["Working on it", "…"]), "running").dataset.call = value.id;
   } else if ("result" in value) {
     const line = list.querySelector(`[data-call="${CSS.escape(value.id)}"]`);
     line.dataset.state = value.outcome ? "failed" : "done";
     line.querySelector(".note").textContent = value.outcome ?? "done";
   }
-};
-events.addEventListener("end", () => events.close());
+}
+
+function finish({ data }) {
+  for (const line of list.querySelectorAll('[data-state="running"]')) {
+    line.dataset.state = "failed";
+    line.querySelector(".note").textContent = "stopped";
+  }
+  const apology = JSON.parse(data);
+  if (apology) add(apology, "support", "failed");
+}
+
+// EventSource gives up after an error page, so this reconnects by itself. Each stream starts from the beginning.
+function listen() {
+  const events = new EventSource(list.dataset.events);
+  events.onopen = () => {
+    list.replaceChildren();
+    requests.clear();
+    stale.hidden = true;
+  };
+  events.onmessage = show;
+  events.onerror = () => {
+    events.close();
+    stale.hidden = false;
+    setTimeout(listen, RETRY_DELAY);
+  };
+  events.addEventListener("end", (event) => {
+    events.close();
+    finish(event);
+  });
+}
+
+listen();
