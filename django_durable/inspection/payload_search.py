@@ -102,8 +102,9 @@ def has_attribute_text(text: str) -> Q:
     """Build a filter for the runs whose attributes contain `text`, or that have it as `name=value`."""
     if not _split_words(text):
         return NO_RUNS
-    is_whole = "=" in text and not text.endswith(("=", ELLIPSIS))  # order=47 must not find order 4711.
-    pattern = f'"{_join_words(text)}[]"]*[,}}]' if is_whole else _join_words(text)
+    pattern = _join_words(text)
+    if "=" in text and not text.endswith(("=", ELLIPSIS)):  # `order=47` must not find order 4711.
+        pattern = f'"{pattern}"' if text.endswith('"') else f'"{pattern}[]"]*[,}}]'
     return ~Q(attributes={}) & Q(IRegex(ATTRIBUTES, pattern))
 
 

@@ -22,6 +22,7 @@ from django_durable.database.statements import LAST_LETTER
 from django_durable.exceptions import InvalidOption
 from django_durable.inspection.payload_search import (
     ELLIPSIS,
+    JSON_STRING,
     NO_RUNS,
     QUOTES,
     has_argument,
@@ -50,7 +51,8 @@ IN_ATTRIBUTES = ("attribute", "unredacted")
 SCANNED = ("name", "queue", "error", "argument", "text", *BROAD)
 KINDS = (*INDEXED, *SCANNED)
 ERROR_CLASS = re.compile(r"[\w.]+:[\w.<>]+|([\w.]+\.)?_*[A-Z]\w*[a-z]\w*")
-NEXT_PAIR = re.compile(rf",\s+(?=\w+ ?=|\w*{ELLIPSIS}$)")  # in the list's `currency="EUR", order=7, no…`
+# The strings, the brackets and the commas between pairs, in a text such as `items=[1, 2], order=7, no…`.
+PAIR_SYNTAX = re.compile(rf"{JSON_STRING}|[][(){{}}]|,\s+(?=\w+ ?=|\w*{ELLIPSIS}$)")
 
 
 def with_kind(term: str, using: str, *, payloads: bool = False, attributes: bool = True) -> str:
@@ -153,8 +155,7 @@ def _search_broadly(broad: str, text: str, using: str) -> Q:
         found |= _has_text(word) if broad == "anywhere" else has_attribute_text(word)
     if broad != "contains" and word.find("=") > 0:
         is_cut = text.endswith((ELLIPSIS, "...")) or len(text) > LONGEST_TEXT  # Other values match in full.
-        pairs = [each for each in NEXT_PAIR.split(word + ELLIPSIS * is_cut) if "=" in each]
-        found |= reduce(and_, (_shows_pair(pair, broad) for pair in pairs))
+        found |= reduce(and_, (_shows_pair(pair, broad) for pair in _split_pairs(word + ELLIPSIS * is_cut)))
     kind, _colon, rest = map(str.strip, word.partition(":"))
     kind = kind.lower()
     if not _trim(rest):
@@ -187,6 +188,17 @@ def _has_error_class(text: str) -> Q:
 
 def _has_text(text: str) -> Q:
     return has_error_text(text) | has_attribute_text(text) | has_argument_text(text)
+
+
+def _split_pairs(text: str) -> list[str]:
+    """Split the arguments and attributes that the list shows for a run into their `name=value` pairs."""
+    pairs, start, depth = [], 0, 0
+    for token in PAIR_SYNTAX.finditer(text):
+        depth += (token[0] in "[({") - (token[0] in "])}")
+        if token[0].startswith(",") and depth == 0:
+            pairs.append(text[start : token.start()])
+            start = token.end()
+    return [each for each in (*pairs, text[start:]) if "=" in each]
 
 
 def _shows_pair(pair: str, broad: str) -> Q:

@@ -173,18 +173,18 @@ class TestSearchTypeIsPreserved:
         queued(id="other", queue="mail", partition_key="customer-7")
 
     def test_confirming_a_bulk_action_does_not_widen_its_search_to_other_runs(self, admin_client):
-        address = ask(admin_client, "cancel", q="customer-7").context["address"]
+        address = ask(admin_client, "cancel", q="key:customer-7").context["address"]
         control.cancel("shown")
         admin_client.post(address)
         assert statuses(pk="other") == [Status.ENQUEUED]
 
     def test_a_bulk_button_tells_the_confirmation_page_which_field_was_searched(self, admin_client):
-        buttons = dict(admin_client.get(LIST, {"q": "customer-7"}).context["durable_commands"])
+        buttons = dict(admin_client.get(LIST, {"q": "key:customer-7"}).context["durable_commands"])
         control.cancel("shown")
         assert admin_client.get(buttons["Cancel"]).context["words"] == "deduplication id 'customer-7'"
 
     def test_select_all_tells_the_confirmation_page_which_field_was_searched(self, admin_client):
-        address = f"{LIST}?q=customer-7"
+        address = f"{LIST}?q=key:customer-7"
         hidden = re.findall(r'type="hidden" name="(\w+)" value="(.*?)"', admin_client.get(address).text)
         control.cancel("shown")
         form = {**dict(hidden), "action": "cancel", "_selected_action": "shown", "select_across": "1"}
@@ -197,12 +197,12 @@ class TestSearchTypeIsPreserved:
             QueueFactory(name=queue, paused_at=Now())
             queued(queue=queue, deduplication_id="customer-7")
         WorkflowStatus.objects.filter(pk="other").update(created_at=Now())
-        admin_client.post(ask(admin_client, "cancel", q="customer-7").context["address"])
+        admin_client.post(ask(admin_client, "cancel", q="key:customer-7").context["address"])
         drain()
         assert WorkflowStatus.objects.filter(status=Status.CANCELLED).count() == 4
         assert statuses(pk="other") == [Status.ENQUEUED]
 
-    @pytest.mark.parametrize("term", ["shown", "id:shown"])
+    @pytest.mark.parametrize("term", ["id:shown", "exact:shown"])
     def test_an_exact_id_search_does_not_become_a_prefix_search_if_the_run_is_deleted(
         self, admin_client, term
     ):

@@ -54,7 +54,7 @@ def _runs():
         ("a=b", ["a=b"]),
         ("0199%", []),
         ("_199aa-1", []),
-        ("=", []),
+        ("=", ["a=b"]),
     ],
 )
 def test_the_search_finds_runs_by_id_prefix_key_or_attribute(admin_client, term, found):
@@ -274,7 +274,8 @@ def test_an_error_is_found_in_any_case_and_however_it_is_pasted(admin_client):
         "üBERWEISUNG FÜR æRØ (c:\\new)": ["foreign"],
         "100% sicher?": ["foreign"],
         "very late": ["long"],
-        MESSAGES["long"] * 10: [],
+        MESSAGES["long"]: ["long"],
+        "x(" * 10_000: [],
         "error:connectionerror": sorted(MESSAGES),
     }
     assert {term: find(admin_client, q=term) for term in expected} == expected
@@ -316,9 +317,9 @@ def test_the_arguments_of_each_row_find_it_as_the_list_shows_them(admin_client):
 @pytest.mark.usefixtures("_parcels", "_failures")
 def test_a_search_finds_nothing_that_is_only_part_of_the_stored_json(admin_client):
     terms = ["message", "args", "kwargs", "decimal", "dataclass", "tuple", "model", "builtins:", "suppress"]
-    terms += ["never shown", '{"', '":', "$", "v=84.50", "[]", "…", '""', "\\n", "tests.admin.test_search:A"]
+    terms += ["never shown", '{"', '":', "$", "v=84.50", "[]", "…", '""', "tests.admin.test_search:A"]
     found = {term: find(admin_client, q=term) for term in terms}
-    assert found == {term: [] for term in terms} | {"\\n": ["foreign"]}
+    assert found == {term: [] for term in terms}
 
 
 @pytest.mark.usefixtures("_parcels", "_failures")

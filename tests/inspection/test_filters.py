@@ -127,8 +127,9 @@ def test_a_search_for_an_attribute_selects_the_same_runs(search):
         'tags=["b"]': {"other"},
         "note=null": {"other"},
     }
-    for prefix in ("", "attribute:"):
-        assert {term: search(prefix + term) for term in expected} == expected
+    assert {term: search(f"attribute:{term}") for term in expected} == expected
+    expected["customer.id=7"].add("dotted")  # The list shows a key with a dot in it like this.
+    assert {term: search(term) for term in expected} == expected
 
 
 @pytest.mark.usefixtures("_errors")
