@@ -7,6 +7,7 @@ tags that no page shows. For a Celery task, only the display text of the argumen
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 from collections import defaultdict
@@ -18,6 +19,7 @@ from django.db.models.lookups import IRegex
 
 from django_durable import registry
 from django_durable.core.adapters import adapters
+from django_durable.exceptions.messages import legible
 from django_durable.inspection.arguments import list_parameters, name_positions
 from django_durable.models.fields import ErrorCause
 
@@ -132,10 +134,7 @@ def has_argument(name: str, value: str) -> Q:
     if re.match(r"[\w.]*[\[({]|[A-Z]\w*\.[A-Z_]+$", value) or value.endswith(ELLIPSIS):
         workflows = [each for names in positions.values() for each in names]
         return (Q(name__in=workflows) | Q(IRegex(INPUT, f"[\"']{key}[\"']:"))) & has_argument_text(value)
-    try:
-        value = json.loads(value) if value.startswith('"') else CONSTANTS.get(value, value).strip(QUOTES)
-    except ValueError:
-        value = value.strip(QUOTES)
+    value = CONSTANTS.get(value) or _unquote(value)
     stored = _to_stored_pattern(value)
     as_json = f'{TYPE_TAGS}({stored}|"{stored}")[],}}]'
     literal = next((python for python, each in CONSTANTS.items() if each == value), stored)
@@ -153,6 +152,13 @@ def has_argument(name: str, value: str) -> Q:
         return found
 
     return _search_input(value if _split_words(value) else "args", in_call, in_message)
+
+
+def _unquote(value: str) -> str:
+    if value.startswith('"'):
+        with contextlib.suppress(ValueError):
+            return legible(json.loads(value))
+    return value.strip(QUOTES)
 
 
 def _search_input(text: str, in_call: Q, in_message: Callable[[Func, Func], Q]) -> Q:

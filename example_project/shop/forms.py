@@ -29,7 +29,7 @@ class BuyForm(OnceForm):
     email = forms.EmailField(
         label="Email",
         max_length=254,
-        widget=forms.EmailInput(attrs={"autocomplete": "email", "placeholder": "you@example.com"}),
+        widget=forms.EmailInput(attrs={"placeholder": "you@example.com"}),
     )
     card = forms.ChoiceField(label="Test card", choices=Order.Card.choices, initial=Order.Card.WORKS)
 

@@ -86,7 +86,8 @@ def test_an_impatient_customer_on_a_bad_connection_is_charged_once(shop: Shop, p
     page.get_by_role("button", name="Place the order").dblclick()
     page.wait_for_url("**/orders/1/")
     page.go_back()
-    page.get_by_role("button", name="Place the order").click()
+    page.get_by_role("button", name="Place the order").click()  # It is either the same form, or an empty one.
+    page.goto("/orders/1/")
     page.locator("[data-badge]", has_text="Shipped").wait_for()
     assert (shop.count("shop_order"), shop.count("shop_payment")) == (1, 1)
 
