@@ -223,14 +223,21 @@ def has_error(name: str) -> Q:
     return stored if name == RETRIES_EXHAUSTED else cause & stored  # Only the cause has an index.
 
 
+class _IsRetryingStep(IsRetryingStep):
+    # OFFSET makes PostgreSQL look up the steps of each run, instead of reading those of all runs at once.
+    template = f"{IsRetryingStep.template.removesuffix(')')} OFFSET 0)"
+
+
 def _is_retrying(name: str) -> Q:
     """Build a filter for the runs that are being retried, where `name` is the failing step or error class."""
     # A retry record holds each error as a JSON string, in which the quotes are escaped.
     error = rf'"\{{\\"type\\": ?\\"([^"]*[:.])?{to_pattern(name)}\\"'
     step = f'"step": ?{re.escape(json.dumps(name))}'
-    in_step = IsRetryingStep("pk", Value(f"(?i){error}|{step}"))
+    in_step = Q(status__in=(Status.PENDING, Status.WAITING)) & Q(
+        _IsRetryingStep("pk", Value(f"(?i){error}|{step}"))
+    )
     is_delayed = Q(Exact(ErrorCause("error"), Value(name)), status=Status.DELAYED)
-    return has_status(RETRYING) & (is_delayed | Q(in_step))
+    return (is_delayed | in_step) & has_status(RETRYING)
 
 
 def _begins(term: str) -> Q:

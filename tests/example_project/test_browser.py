@@ -84,10 +84,11 @@ def test_an_impatient_customer_on_a_bad_connection_is_charged_once(shop: Shop, p
     page.get_by_label("Email").fill("ada@example.com")
     assert page.locator("form.form").evaluate(SUBMIT_TOGETHER) == [200] * 3
     page.get_by_role("button", name="Place the order").dblclick()
-    page.wait_for_url("**/orders/1/")
+    page.wait_for_url("**/orders/*/")
+    order = page.url
     page.go_back()
     page.get_by_role("button", name="Place the order").click()  # It is either the same form, or an empty one.
-    page.goto("/orders/1/")
+    page.goto(order)
     page.locator("[data-badge]", has_text="Shipped").wait_for()
     assert (shop.count("shop_order"), shop.count("shop_payment")) == (1, 1)
 
@@ -111,6 +112,6 @@ def test_an_impatient_customer_on_a_bad_connection_is_charged_once(shop: Shop, p
     page.goto("/prints/EGLL/")
     page.get_by_label("Email").fill("ada@example.com")
     survive_bad_gateway(page, "**/progress.json", "Place the order")
-    shop.shell("from django_durable import control; control.cancel('order-2')")
+    shop.shell(f"from django_durable import control; control.cancel('order-{page.url.split('/')[-2]}')")
     page.locator("[data-badge]", has_text="Declined").wait_for()
     page.screenshot(path=shop.files / "declined.png", full_page=True)
