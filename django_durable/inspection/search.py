@@ -88,9 +88,10 @@ def parse_search(term: str, using: str) -> tuple[str, str]:
 
 def _trim(text: str) -> str:
     """Remove the quotes around a pasted text, and the ellipsis that shows where it was cut short."""
-    text = re.sub(r"^\.{3}|\.{3}$", "", text.strip()).strip(ELLIPSIS).strip()
-    is_quoted = len(text) > 1 and text[0] in QUOTES and text[-1] in QUOTES
-    return _trim(text[1:-1].strip(QUOTES)) if is_quoted else text
+    text = text.strip()
+    if len(text) > 1 and text[0] in QUOTES and text[-1] in QUOTES:
+        text = text[1:-1].strip()
+    return text.removeprefix("...").removesuffix("...").strip(ELLIPSIS).strip()
 
 
 def matches_search(term: str, using: str, *, retrying: bool = False) -> Q:

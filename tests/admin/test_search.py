@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import html
+import random
 import re
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -350,3 +351,21 @@ def test_a_search_of_a_large_backlog_says_where_it_stopped(admin_client, monkeyp
     assert find(admin_client, q="run-0") == ["run-0"]
     assert "Cancel 2 runs" in admin_client.get(f"{LIST}ask/cancel/", {"q": "teapot"}).text
     assert admin_client.get(LIST + page.context["cl"].further_back).context["cl"].result_count == 4
+
+
+def test_no_term_makes_a_search_fail():
+    run_in(Status.ERROR, "some text", attributes={"a": 1})
+    pieces = [
+        *"\"'\\[](){}=:,.…$^*+?|-% \nßİa1",
+        "error:",
+        "text:",
+        "argument:",
+        "about:",
+        "id:",
+        "a=",
+        "\\u0000",
+    ]
+    rng = random.Random(1)
+    terms = ["".join(rng.choices(pieces, k=rng.randint(1, 7))) for _ in range(100)]
+    for term in [*terms, "z…" * 600, '" ' * 3000, "z=1, " * 300, "ü " * 600]:
+        assert control.list_workflows(search=f"{term}zq") == []
