@@ -14,7 +14,8 @@ class OnceForm(forms.Form):
     token = forms.UUIDField(required=False, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, initial={"token": uuid4()}, **kwargs)
+        super().__init__(*args, **kwargs)
+        self.fields["token"].initial = uuid4()
 
     @property
     def submission(self) -> UUID:

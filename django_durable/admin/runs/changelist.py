@@ -246,7 +246,7 @@ class BoundedList(RowLinks):
         return list(self.paginator.get_elided_page_range(self.page_num))
 
     @property
-    def scanned_back_to(self) -> dict[str, SafeString]:
+    def scanned_back_to(self) -> dict[str, str]:
         """The cutoff of each filter in SCAN_LIMITS that some run is older than, as a `<time>` element."""
         runs = WorkflowStatus.objects.using(self.queryset.db)
         return {

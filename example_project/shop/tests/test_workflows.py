@@ -89,10 +89,12 @@ class FulfilTests(TestCase):
         assert (order.state, self.on_hand()) == (Order.State.SHIPPED, 7)
         assert Payment.objects.using("outside").get().amount == order.total
 
-    def outcome(self, order: Order) -> tuple[str, int, int, list[Decimal], int]:
+    def outcome(self, order: Order) -> tuple[str, int, int, list[float], int]:
         """Return the order's state, its parcels, the stock, its payments as shares, and its emails."""
         order.refresh_from_db()
-        shares = [each.amount / order.total for each in Payment.objects.using("outside").order_by("pk")]
+        shares = [
+            float(each.amount / order.total) for each in Payment.objects.using("outside").order_by("pk")
+        ]
         return order.state, order.shipments.count(), self.on_hand(), shares, len(mail.outbox)
 
     def test_a_declined_order_stays_declined_if_its_run_is_resumed_or_forked(self) -> None:
