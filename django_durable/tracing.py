@@ -14,18 +14,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
-from contextvars import ContextVar
 from typing import Any
 
 from opentelemetry import trace
 from opentelemetry.context import Context, attach, detach
-from opentelemetry.propagate import extract, inject
+from opentelemetry.propagate import extract
 from opentelemetry.trace import Span, SpanKind, StatusCode
 
 from django_durable.exceptions import ControlFlow, Fail
+from django_durable.instrumentation import capture_trace
 from django_durable.payloads.errors import describe, summary
 from django_durable.payloads.redaction import redacted_failure
-from django_durable.signals import workflow_enqueued
 from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, step_here
 from django_durable.workflows.runtime.hooks import around_steps
 
@@ -34,8 +33,6 @@ OPERATION_TYPE = "messaging.operation.type"
 OPERATION_NAME = "messaging.operation.name"
 SENDS = {SYSTEM: "django_durable", OPERATION_TYPE: "send", OPERATION_NAME: "enqueue"}
 PROCESSES = {SYSTEM: "django_durable", OPERATION_TYPE: "process", OPERATION_NAME: "run"}
-
-_enqueueing: ContextVar[Span | None] = ContextVar("durable_enqueueing", default=None)
 
 
 class TraceContext:
@@ -47,15 +44,20 @@ class TraceContext:
     def __init__(self) -> None:
         self._tracer = trace.get_tracer("django_durable")
         around_steps.append(self._step)
-        workflow_enqueued.connect(_end_enqueue_span, dispatch_uid="django_durable.tracing")
+
+    @contextmanager
+    def around_enqueue(self, name: str, queue: str, ids: list[str]) -> Iterator[None]:
+        """Wrap an enqueue in a span, which is the parent of the run's spans. The enqueue fills in `ids`."""
+        attributes = {**SENDS, "messaging.destination.name": queue, "durable.workflow": name}
+        with self._span(f"enqueue {name}", SpanKind.PRODUCER, attributes) as span:
+            yield
+            if len(ids) == 1:
+                span.set_attribute("messaging.message.id", ids[0])
+            else:
+                span.set_attribute("messaging.batch.message_count", len(ids))
 
     def capture(self) -> dict[str, str]:
-        """Start the enqueue span, which is the parent of the run's spans. It ends after the insert."""
-        span = self._tracer.start_span("enqueue", kind=SpanKind.PRODUCER, attributes=SENDS)
-        _enqueueing.set(span)
-        carrier: dict[str, str] = {}
-        inject(carrier, trace.set_span_in_context(span))
-        return carrier
+        return capture_trace()
 
     @contextmanager
     def restored(self, value: dict[str, str]) -> Iterator[None]:
@@ -63,10 +65,11 @@ class TraceContext:
 
         A run that is suspended gets a new span each time it resumes.
         """
+        caller = extract(value, Context())  # Without propagators, this returns the context that it is given.
         if step_here.get() is not None:
             # The process of an isolated step needs the baggage, but no new span: the worker has already
             # opened the run's span.
-            with _use_context(trace.set_span_in_context(trace.get_current_span(), extract(value))):
+            with _use_context(trace.set_span_in_context(trace.get_current_span(), caller)):
                 yield
             return
         context = enclosing_workflow()
@@ -81,24 +84,24 @@ class TraceContext:
             "durable.workflow": run.name,
             "durable.attempt": run.attempt + 1,
         }
-        with _use_context(extract(value)), self._span(f"run {run.name}", SpanKind.CONSUMER, attributes):
+        with _use_context(caller), self._span(f"run {run.name}", SpanKind.CONSUMER, attributes):
             yield
 
-    def _step(self, step: StepContext) -> AbstractContextManager[None]:
+    def _step(self, step: StepContext) -> AbstractContextManager[Span]:
         attributes: dict[str, Any] = {"durable.step": step.name, "durable.attempt": step.attempt}
         if step.workflow_id is not None:
             attributes |= {"messaging.message.id": step.workflow_id, "durable.step_number": step.number}
         return self._span(f"step {step.name}", SpanKind.INTERNAL, attributes)
 
     @contextmanager
-    def _span(self, name: str, kind: SpanKind, attributes: dict[str, Any]) -> Iterator[None]:
+    def _span(self, name: str, kind: SpanKind, attributes: dict[str, Any]) -> Iterator[Span]:
         with self._tracer.start_as_current_span(
             name, kind=kind, attributes=attributes, record_exception=False, set_status_on_exception=False
         ) as span:
             try:
-                yield
+                yield span
             except BaseException as error:
-                _record_error(span, error)
+                _record_error(span, error, attributes.get("durable.workflow"))
                 raise
 
 
@@ -112,28 +115,14 @@ def _use_context(context: Context) -> Iterator[None]:
         detach(token)
 
 
-def _end_enqueue_span(ids: list[str], name: str, queue: str, **_: Any) -> None:
-    span = _enqueueing.get()
-    if span is None:
-        return
-    _enqueueing.set(None)
-    span.update_name(f"enqueue {name}")
-    span.set_attributes({"messaging.destination.name": queue, "durable.workflow": name})
-    if len(ids) == 1:
-        span.set_attribute("messaging.message.id", ids[0])
-    else:
-        span.set_attribute("messaging.batch.message_count", len(ids))
-    span.end()
-
-
-def _record_error(span: Span, error: BaseException) -> None:
+def _record_error(span: Span, error: BaseException, workflow: str | None) -> None:
     """Mark an OpenTelemetry span as failed, and attach the redacted error to it."""
     if isinstance(error, ControlFlow) and not isinstance(error, Fail):
         # An exception such as Suspended isn't a failure.
         span.set_attribute("durable.left_by", type(error).__name__)
         return
     context = enclosing_workflow()
-    name = "" if context is None else context.run.name
+    name = workflow or ("" if context is None else context.run.name)
     kind, message, traceback = redacted_failure(summary(describe(error)), name)
     span.set_status(StatusCode.ERROR, f"{kind}: {message}")
     span.set_attribute("error.type", kind)

@@ -7,10 +7,11 @@ from datetime import timedelta
 import pytest
 
 from django_durable import gather, sleep, step, workflow
+from django_durable.exceptions import Deduplicated
 from django_durable.runs import caller_context
-from django_durable.signals import workflow_enqueued
 from django_durable.testing import drain, shift
 from django_durable.workflows.runtime.hooks import around_steps
+from tests.testapp.workflows import echo
 
 baggage = pytest.importorskip("opentelemetry.baggage")
 context = pytest.importorskip("opentelemetry.context")
@@ -36,7 +37,6 @@ def tracing(settings, monkeypatch, provider):
     EXPORTER.clear()
     yield
     around_steps.clear()
-    workflow_enqueued.disconnect(dispatch_uid="django_durable.tracing")
     caller_context._load_hook.cache_clear()
 
 
@@ -155,3 +155,37 @@ def test_opentelemetry_baggage_reaches_only_the_steps_of_the_run_it_was_enqueued
     drain()
     assert (with_baggage.result(), without.result()) == ("7", None)
     assert spans()["run traced.baggage"].attributes["messaging.operation.name"] == "run"
+
+
+def test_a_run_succeeds_in_a_trace_of_its_own_without_propagators(monkeypatch):
+    from opentelemetry.propagators.composite import CompositePropagator
+
+    # This is what OTEL_PROPAGATORS=none selects.
+    monkeypatch.setattr("opentelemetry.propagate._HTTP_TEXT_FORMAT", CompositePropagator([]))
+    run = echo.enqueue(1)
+    drain()
+    assert run.result() == 1
+    assert parents()[f"run {echo.name}"] is None
+
+
+def test_an_enqueue_that_is_rejected_or_finds_a_duplicate_has_a_span():
+    run = echo.using(deduplication_id="key").enqueue()
+    echo.using(deduplication_id="key", on_duplicate="return_existing").enqueue()
+    with pytest.raises(Deduplicated):
+        echo.using(deduplication_id="key").enqueue()
+    echo.enqueue_many([((), {})] * 2)
+    first, found, rejected, many = (span.attributes for span in EXPORTER.get_finished_spans())
+    assert first["messaging.message.id"] == found["messaging.message.id"] == run.id
+    assert rejected["error.type"].endswith("Deduplicated")
+    assert many["messaging.batch.message_count"] == 2
+
+
+def test_the_parent_of_a_run_that_later_calls_have_joined_is_exported():
+    for number in range(2):
+        echo.debounce("key", 1).enqueue(number)
+        echo.using(deduplication_id="key", on_duplicate="follow").enqueue(number)
+    shift(2)
+    drain()
+    assert parents()[f"run {echo.name}"] == f"enqueue {echo.name}"
+    enqueues = [span for span in EXPORTER.get_finished_spans() if span.name.startswith("enqueue")]
+    assert [span.status.is_ok for span in enqueues] == [True] * 4
