@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import psycopg.errors
 import pytest
 from django.db import DataError, InternalError, OperationalError, connection
@@ -138,3 +140,16 @@ def test_a_shortage_of_connections_is_recognized_in_the_language_of_the_server(m
         f"connection failed: {message}", pgconn=psycopg.errors.FinishedPGconn()
     )
     assert is_connection_shortage(refusal) == is_shortage
+
+
+@pytest.mark.parametrize(
+    ("function", "kind"),
+    [
+        ("GetNewTransactionId", ErrorKind.SERVER_FULL),
+        ("GetNewMultiXactId", ErrorKind.SERVER_FULL),
+        ("index_form_tuple_context", ErrorKind.BAD_VALUE),
+    ],
+)
+def test_an_exceeded_limit_is_an_outage_if_it_prevents_a_wraparound(monkeypatch, function, kind):
+    monkeypatch.setattr(psycopg.errors.ProgramLimitExceeded, "diag", Mock(source_function=function))
+    assert classify_error(raised("54000")) is kind

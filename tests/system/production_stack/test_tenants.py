@@ -201,6 +201,7 @@ FIRST_CALLS = {
     "recv": lambda: recv("approval", timeout=0.1),
     "sleep": lambda: sleep(0.1),
     "step": atomic,
+    "iterator": step(name="iterate")(lambda: len(list(Note.objects.iterator()))),
 }
 interrupted = []
 
@@ -376,7 +377,7 @@ report([[run.result(timeout=0) for run in runs], counted.result(timeout=0)])
     assert entries == 1
 
 
-@pytest.mark.parametrize("call", ["recv", "sleep", "step"])
+@pytest.mark.parametrize("call", ["recv", "sleep", "step", "iterator"])
 def test_a_run_survives_the_loss_of_its_connection_at_the_first_query(shop, call):
     """django-tenants ignores the error of its SET, and returns a cursor of the lost connection."""
     source = f"""
