@@ -173,7 +173,7 @@ class HealthView(GuardedView):
 
 
 class MetricsView(GuardedView):
-    """Returns the metrics of all queues in the Prometheus text format. Requires prometheus-client.
+    """Returns the metrics of all queues in a format that the scraper accepts. Requires prometheus-client.
 
     A request must come from a user who may view queues, or have the header `Authorization: Bearer <token>`
     with the `token` that you pass to `as_view()`.
@@ -183,10 +183,11 @@ class MetricsView(GuardedView):
         if not self.may_see(request):
             raise PermissionDenied("Metrics require the token or the permission to view queues.")
         from prometheus_client import CollectorRegistry
-        from prometheus_client.exposition import CONTENT_TYPE_LATEST, generate_latest
+        from prometheus_client.exposition import choose_encoder
 
         from django_durable.metrics import Fleet
 
         registry = CollectorRegistry(auto_describe=False)
         registry.register(Fleet())
-        return HttpResponse(generate_latest(registry), content_type=CONTENT_TYPE_LATEST)
+        encode, content_type = choose_encoder(request.headers.get("Accept", ""))
+        return HttpResponse(encode(registry), content_type=content_type, headers={"Vary": "Accept"})

@@ -263,3 +263,14 @@ def test_progress_of_has_a_note_for_progress_in_words_and_is_none_for_an_unknown
     assert isinstance(now, RunProgress)
     assert (now.note, now.share, now.percent) == ("half way", None, None)
     assert progress_of("nobody") is None
+
+
+@pytest.mark.parametrize(
+    "accepted", ["text/plain; version=0.0.4", "application/openmetrics-text; version=1.0.0"]
+)
+def test_the_metrics_have_the_format_that_the_scraper_accepts(accepted):
+    pytest.importorskip("prometheus_client")
+    request = RequestFactory().get("/", headers={"Authorization": "Bearer secret", "Accept": accepted})
+    answer = MetricsView.as_view(token="secret")(request)
+    assert answer["Content-Type"].startswith(accepted)
+    assert b'durable_queue_paused{queue="default"} 0.0' in answer.content

@@ -13,7 +13,6 @@ jobs:
   prerelease:
     runs-on: ubuntu-24.04
     timeout-minutes: 11
-    continue-on-error: true
     steps:
       - uses: actions/checkout@v5
         with:

@@ -53,7 +53,7 @@ def copy_result(
 
 def create_local_result(task: AnyTask, args: Sequence[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
     """Create a TaskResult for a task that isn't stored in the database, as in `call()` or a test backend."""
-    result_id = getattr(task, "id", None) or uuid4().hex
+    result_id = getattr(task, "id", None) or str(uuid4())
     return create_result(task, args, kwargs, id=result_id, enqueued_at=timezone.now())
 
 

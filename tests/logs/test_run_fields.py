@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import logging
 from io import StringIO
+from uuid import UUID
 
 import pytest
 
@@ -36,3 +37,20 @@ def test_a_json_line_names_its_run_and_its_step(drain):
     run_id, lines = log_around_a_run(JSONLines(), drain)
     line = json.loads(lines[0])
     assert (line["message"], line["workflow_id"], line["step"]) == ("Charging", run_id, "charge")
+
+
+def format_as_json(extra):
+    record = logging.makeLogRecord({"name": "shop", "levelname": "ERROR", "msg": "Low stock"} | extra)
+    return json.loads(JSONLines().format(record), parse_constant=pytest.fail)
+
+
+def test_an_extra_field_does_not_replace_a_field_of_the_json_line():
+    line = format_as_json({"level": 3, "level_": 4, "logger": "Ada", "at": "home", "traceback": "none"})
+    assert (line["level"], line["logger"], "traceback" in line) == ("ERROR", "shop", False)
+    assert (line["level_"], line["level__"], line["logger_"], line["at_"]) == (3, 4, "Ada", "home")
+
+
+@pytest.mark.parametrize("value", [{UUID(int=1): 3}, {(1, 2): 3}, float("nan"), [float("inf")]], ids=str)
+def test_an_extra_field_that_json_cannot_express_is_written_as_text(value):
+    line = format_as_json({"stock": value, "shelves": [1, 2]})
+    assert (line["stock"], line["shelves"]) == (str(value), [1, 2])

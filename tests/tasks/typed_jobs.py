@@ -91,3 +91,8 @@ def back_off_like_a_step():
 @task(max_attempts=2, backoff=lambda attempt, error: 1 / 0)
 def fail_to_back_off():
     raise ConnectionError
+
+
+@task(max_attempts=2, backoff=lambda attempt, error: 1, retry_on=lambda error: True)
+def remind():
+    pass
