@@ -77,7 +77,7 @@ class Chord(models.Model):
     id = models.TextField(primary_key=True)
     size = models.IntegerField(null=True)  # unknown until the last member is about to be sent
     added = models.IntegerField(default=0)  # by add_to_chord()
-    arrived = models.IntegerField(default=0)
+    arrived = models.IntegerField(default=0)  # Once the chord has failed, its failed members no longer count.
     is_sent = models.BooleanField(default=False)
     expires_at = models.DateTimeField(null=True, db_index=True)  # set once all members have arrived
 

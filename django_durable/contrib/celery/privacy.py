@@ -15,7 +15,7 @@ from django_durable.contrib import integration
 from django_durable.contrib.celery.executing import attempts, limits, outcomes, revocations
 from django_durable.contrib.celery.executing.runs import report_ending, run_task
 from django_durable.contrib.celery.messages import DESCRIPTIONS, Message, walk_signatures
-from django_durable.contrib.celery.models import ChordMember, get_rows
+from django_durable.contrib.celery.models import Chord, ChordMember, get_rows
 from django_durable.contrib.celery.project import get_app
 from django_durable.contrib.integration import Dependents, PlainCall
 from django_durable.models import WorkflowStatus
@@ -100,8 +100,10 @@ class CeleryAdapter:
             successors.update(linked.filter(attributes__sent_by__startswith=f"{run.pk}-"))
         chords = [canvas.get("chord"), *(each["options"].get("chord") for each in canvas.get("chain") or ())]
         bodies = [each["options"].get("task_id") for each in chords if each]
-        members = get_rows(ChordMember).filter(chord=message.headers.get("group"), task_id=message.id)
-        is_needed = bool(bodies) and (run.completed_at is None or members.exists())
+        group = message.headers.get("group")
+        members = get_rows(ChordMember).filter(chord=group, task_id=message.id)
+        failed = get_rows(Chord).filter(id=group, is_sent=False, expires_at__isnull=False)  # awaits a retry
+        is_needed = bool(bodies) and (run.completed_at is None or members.exists() or failed.exists())
         return Dependents(successors, list(filter(None, bodies)), is_needed)
 
     def erase(self, runs: Sequence[WorkflowStatus]) -> None:

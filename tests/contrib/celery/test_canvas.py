@@ -8,6 +8,7 @@ import pytest
 from celery import chord, group
 from celery.app.defaults import DEFAULTS
 from celery.exceptions import ChordError
+from django.db.models.signals import post_init
 from django.utils import timezone
 
 from django_durable import control
@@ -77,6 +78,42 @@ def test_retrying_a_failed_member_completes_its_chord(app):
     control.retry(result.parent.results[1].id)
     drain()
     assert app.AsyncResult(result.id).get() == 7
+
+
+def test_a_chord_reports_one_failure_however_often_its_members_fail_again(app):
+    result = chord([needs_repair.s(1), needs_repair.s(2)], total.s().on_error(echo.si("failed"))).delay()
+    first, second = (each.id for each in result.parent.results)
+    drain()
+    control.retry([first, second])
+    drain()
+    assert calls == ["failed"]
+    calls.append("repaired")
+    for member, state in [(second, "FAILURE"), (first, "SUCCESS")]:
+        control.retry(member)
+        drain()
+        assert app.AsyncResult(result.id).state == state
+    assert calls == ["failed", "repaired", [1, 2]]
+
+
+@pytest.mark.parametrize("size", [10, pytest.param(100, marks=pytest.mark.slow)])
+def test_a_retried_chord_loads_each_member_a_few_times(app, size):
+    from django_durable.contrib.celery.models import ChordMember
+
+    def count(**_):
+        loaded.append(1)
+
+    loaded = []
+    result = chord([needs_repair.s(1) for _ in range(size)], total.s()).delay()
+    post_init.connect(count, ChordMember)
+    try:
+        drain()
+        calls.append("repaired")
+        control.retry([each.id for each in result.parent.results])
+        drain()
+    finally:
+        post_init.disconnect(count, ChordMember)
+    assert app.AsyncResult(result.id).get() == size
+    assert len(loaded) <= 4 * size
 
 
 def test_retrying_a_failed_task_continues_its_chain(app):

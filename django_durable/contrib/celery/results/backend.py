@@ -15,7 +15,7 @@ from celery.exceptions import ChordError
 from celery.result import GroupResult, allow_join_result
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections, transaction
-from django.db.models import F
+from django.db.models import F, Q
 from django.db.models.functions import Now
 from kombu.utils.encoding import bytes_to_str, ensure_bytes
 
@@ -44,6 +44,8 @@ LEFTOVER_URL = (
     "A broker URL selects the transport {!r} instead of PostgreSQL. Remove it from the settings and "
     "the environment."
 )
+
+FOREVER = 1000 * 365 * 24 * 3600  # seconds
 
 logger = logging.getLogger("django_durable.celery")
 
@@ -208,7 +210,8 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
     def apply_chord(self, header_result_args: tuple[str, Any], body: Any, **kwargs: Any) -> None:
         group_id, members = header_result_args
         # A chord that has ended may be sent again.
-        keep_trying(get_rows(Chord).filter(id=group_id, arrived=F("size") + F("added")).delete)
+        has_ended = Q(arrived=F("size") + F("added")) | Q(expires_at__isnull=False)
+        keep_trying(get_rows(Chord).filter(has_ended, id=group_id).delete)
         # A lazy header is a subclass of list, and must not be consumed here.
         if type(members) in (list, tuple) and any(isinstance(each, GroupResult) for each in members):
             self.app.GroupResult(group_id, members).save(backend=self)  # The callback needs nested results.
@@ -241,12 +244,25 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
     def _count_member(self, request: Any, member: dict[str, Any]) -> None:
         with result_transaction(using := get_results_alias()):
             rows = integration.fetch("insert_chord_member", {"chord": request.group, **member}, using)
-            is_due, is_new = rows[0] if rows else (False, False)
+            is_due, is_first_time = rows[0] if rows else (False, False)
             if is_due:
                 # A chord that has failed can still succeed, if its failed members are retried.
-                is_sent = self._send_body(request.group, self.app.signature(request.chord), is_new)
-                expires_at = expires_after(getattr(self, "chord_expires", self.expires))  # since Celery 5.7
-                get_rows(Chord).filter(id=request.group).update(is_sent=is_sent, expires_at=expires_at)
+                is_sent = self._send_body(request.group, self.app.signature(request.chord), is_first_time)
+                failures = 0 if is_sent else self._forget_failed_members(request.group)
+                seconds = getattr(self, "chord_expires", self.expires)  # since Celery 5.7
+                get_rows(Chord).filter(id=request.group).update(
+                    is_sent=is_sent,
+                    arrived=F("arrived") - failures,
+                    expires_at=expires_after(seconds or FOREVER),
+                )
+
+    def _forget_failed_members(self, chord_id: str) -> int:
+        """Delete a chord's failed members and count them. It is due again once they have all come back."""
+        members = get_rows(ChordMember).filter(chord=chord_id)
+        failed = [
+            each.pk for each in members if self.decode(bytes(each.value))["status"] in states.PROPAGATE_STATES
+        ]
+        return get_rows(ChordMember).filter(pk__in=failed).delete()[0]
 
     def _send_body(self, chord_id: str, body: Any, reports_failure: bool) -> bool:
         """Enqueue a chord's callback (`body`) with its header tasks' results. Return whether it was sent."""
