@@ -41,7 +41,10 @@ class Violation(NamedTuple):
 
 def violations(using: str) -> list[Violation]:
     """Check all invariants in one snapshot. This reads all runs, but writes and locks nothing."""
-    return [Violation(*row) for row in statements.fetch("select_broken_invariants", parameters(), using)]
+    # The check joins whole tables. With poor statistics, PostgreSQL would scan one for each row of another.
+    forbid, allow = (("set_nested_loops", {"allowed": value}) for value in ("off", "on"))
+    _, rows, _ = statements.fetch_all([forbid, ("select_broken_invariants", parameters()), allow], using)
+    return [Violation(*row) for row in rows]
 
 
 def unrecovered_runs(using: str) -> list[Violation]:

@@ -5,10 +5,11 @@ from __future__ import annotations
 import json
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
 from enum import StrEnum
+from functools import partial
 from itertools import chain
 from typing import Any, NamedTuple
 
@@ -34,7 +35,7 @@ from django_durable.models import Message, StepOutput, StreamEntry, Undo, Workfl
 from django_durable.models.about import is_about
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
-from django_durable.payloads.model_references import collect_references
+from django_durable.payloads.model_references import MARK, collect_references
 from django_durable.payloads.row_keys import build_key, build_row_keys, expand_row_keys, parse_row_key
 from django_durable.runs import commands
 from django_durable.runs.caller_context import build_tenant_filter
@@ -42,11 +43,13 @@ from django_durable.runs.conversion import iter_payload_tables
 from django_durable.runs.enqueue import DROPPED_ARGUMENTS
 from django_durable.runs.headers import read_row_keys
 from django_durable.runs.marks import build_publisher_mark
+from django_durable.runs.text_search import may_mention
 
 ERASE_WORKFLOW = "django_durable.erase"
 COPIES = (RESULT, GET_EVENT)  # the calls whose checkpoints hold a value of another run
 # With these values of on_delete, a row can't outlive the one that it refers to. DB_CASCADE needs Django 6.1.
 DEPENDENT = (CASCADE, PROTECT, RESTRICT, getattr(models, "DB_CASCADE", CASCADE))
+PLAIN_KEYS = (models.IntegerField, models.CharField, models.TextField, models.UUIDField)
 SCALAR = re.compile(r'"((?:[^"\\]|\\.)*+)"|(-?\d[\d.]*)')  # a string or a number in JSON
 
 
@@ -169,8 +172,8 @@ class RunsToErase:
 
     def _iter_waits(self) -> Iterator[tuple[str, str]]:
         """Yield (waiting run id, awaited run id) for each run that is waiting for a run being erased."""
-        is_for_run = Q(wait_topic__in=["any", *(f"run {run}" for run in self.runs)])
-        waiters = self.rows.filter(is_for_run | Q(wait_topic__startswith="event "), status=Status.WAITING)
+        is_for_run = may_mention("wait_topic", self.runs) | may_mention("wait_topics", self.runs)
+        waiters = self.rows.filter(is_for_run, status=Status.WAITING, wait_topic__isnull=False)
         for waiter, topic, several in waiters.values_list("pk", "wait_topic", "wait_topics"):
             for each in several or [topic]:
                 kind, _, name = each.partition(" ")
@@ -186,7 +189,7 @@ class RunsToErase:
             self.rows.filter(status__in=ACTIVE).exclude(pk__in=[*self.runs, self.caller]).values("pk")
         )
         ids = {_as_scalar(run): run for run in self.runs}
-        for payload in _iter_payloads(unfinished, self.using):
+        for payload in _iter_payloads(unfinished, self.using, partial(may_mention, ids=ids)):
             text = serializer.convert_to_json(payload.text, payload.tag) or ""
             # A Celery message names the tasks that led to it, without needing them.
             if not holds_message(text):
@@ -303,7 +306,8 @@ def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
     undoing = runs.filter(name=UNDO_WORKFLOW).exclude(status=Status.SUCCESS)
     # An undo or a handler reads the payloads of the run that it follows.
     followed = (unfinished | undoing).values(run=KT(f"headers__{FOLLOWS_HEADER}"))
-    payloads = chain(_iter_payloads(unfinished.values("pk"), using), _iter_payloads(followed, using))
+    may_refer = partial(_may_refer, pks=set(map(_get_stored_pk, keys)))
+    payloads = chain(*(_iter_payloads(ids, using, may_refer) for ids in (unfinished.values("pk"), followed)))
     holding = [payload for payload in payloads if _may_hold(payload.text, payload.tag, keys)]
     if schema := tenants.get_schema():
         # In another tenant's run, the same model and primary key mean the same row only in a shared table.
@@ -313,10 +317,34 @@ def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
     return {each.run for each in holding}, {each.run for each in holding if each.is_for_undo}
 
 
-def _iter_payloads(runs: Sequence[str] | QuerySet[Any], using: str) -> Iterator[StoredPayload]:
-    """Yield these runs' stored arguments, step results, undo arguments, events, messages and streams."""
-    for rows, columns in iter_payload_tables(runs, using):
-        yield from _read_stored_payloads(rows, columns[0])
+def _may_refer(column: str, pks: set[str | None]) -> Q:
+    """Return a condition for JSON that may refer to a row with one of these primary keys. None means any."""
+    has_instance = Q(**{f"{column}__contains": MARK})
+    return has_instance if None in pks else has_instance & may_mention(column, map(_as_scalar, pks))
+
+
+def _get_stored_pk(key: str) -> str | None:
+    """Return the "7" of "shop.order:7", or None if a reference to the row may spell that differently."""
+    if (parsed := parse_row_key(key)) is None:
+        return None
+    model, pk = parsed
+    field: Any = model._meta.pk
+    while field.is_relation:
+        field = field.target_field
+    is_custom = type(field).__module__ != models.Field.__module__
+    return pk if isinstance(field, PLAIN_KEYS) and not is_custom else None
+
+
+def _iter_payloads(
+    runs: Sequence[str] | QuerySet[Any], using: str, condition: Callable[[str], Q] | None = None
+) -> Iterator[StoredPayload]:
+    """Yield these runs' stored arguments, step results, undo arguments, events, messages and streams.
+
+    `condition` takes the name of a column, and selects among the payloads that are stored as plain JSON.
+    """
+    for rows, (column, *_) in iter_payload_tables(runs, using):
+        is_wanted = Q() if condition is None else condition(column) | ~Q(serialization=serializer.NATIVE)
+        yield from _read_stored_payloads(rows.filter(is_wanted), column)
 
 
 def _read_stored_payloads(rows: QuerySet[Any], column: str) -> Iterator[StoredPayload]:

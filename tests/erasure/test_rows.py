@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+from datetime import UTC, datetime
+from decimal import Decimal
+from uuid import UUID
+
 import pytest
 from django.apps import apps
 from django.db import connection, models
 
-from django_durable import Runs, Status, control, recv, step, workflow
+from django_durable import Runs, Status, control, get_event, recv, step, workflow
 from django_durable.erasure import erase
 from django_durable.testing import drain
+from tests.testapp.models import Customer
+from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
 
@@ -139,3 +145,43 @@ def test_erase_returns_row_deleted_false_if_given_a_model_label_and_pk_instead_o
     erasure = erase(f"testapp.member:{member.pk}")
     drain()
     assert erasure.result(timeout=0) == {"erased": 0, "kept": {}, "row_deleted": False}
+
+
+@pytest.mark.parametrize(
+    ("field", "pk"),
+    [
+        (models.IntegerField(primary_key=True), -7),
+        (models.IntegerField(primary_key=True), "7"),
+        (models.UUIDField(primary_key=True), UUID(int=0xABC)),
+        (models.UUIDField(primary_key=True), UUID(int=0xABC).hex.upper()),
+        (models.TextField(primary_key=True), 'Zoë "the\\first", of\nAachen'),
+        (models.TextField(primary_key=True), "-"),
+        (models.DecimalField(primary_key=True, max_digits=4, decimal_places=2), Decimal("1.5")),
+        (models.DateTimeField(primary_key=True), datetime(2030, 1, 1, tzinfo=UTC)),
+    ],
+    ids=lambda value: type(value).__name__,
+)
+def test_erasure_finds_another_run_that_holds_the_row_however_its_key_is_written(field, pk):
+    model = type("Guest", (models.Model,), {"id": field, "__module__": Customer.__module__})
+    try:
+        with connection.schema_editor() as editor:
+            editor.create_model(model)
+        holder = echo.using(delay=60).enqueue({"guests": [model.objects.create(pk=pk)]})
+        cleanup = erase(model.objects.get())
+        drain()
+        assert get_event(cleanup, "report", timeout=0)["kept"] == {holder.id: "holder"}
+        assert model.objects.exists()
+    finally:
+        del apps.all_models["testapp"]["guest"]
+        apps.clear_cache()
+
+
+@pytest.mark.parametrize("run_id", ["Order-7:A", 'the "first", of\\them', "-"])
+def test_erasure_keeps_a_run_that_another_has_the_id_of_however_it_is_written(run_id):
+    person = Customer.objects.create()
+    echo.using(id=run_id, about=person).enqueue()
+    drain()
+    echo.using(delay=60).enqueue({"runs": [run_id]})
+    cleanup = erase(person)
+    drain()
+    assert get_event(cleanup, "report", timeout=0)["kept"] == {run_id: "needed"}

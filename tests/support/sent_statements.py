@@ -33,5 +33,6 @@ SETTINGS = (
     "set_short_lock_timeout",
     "set_sorts_forbidden",
     "set_sorts_allowed",
+    "set_nested_loops",
     "select_end_marker",
 )

@@ -5,6 +5,34 @@
 --              durable_deduplication, durable_unique_call, durable_turn_order
 --   locks      nothing
 --   returns    the fields of RunFacts, for each run that exists
+WITH RECURSIVE family AS (
+    -- The failed and cancelled runs, with their descendants. Each is visited once, however many ancestors are selected.
+    SELECT w.id
+    FROM durable_workflow_status AS w
+    WHERE %(starts_over)s AND w.id = ANY(%(ids)s::text[]) AND w.status || '' IN ('ERROR', 'CANCELLED')
+    UNION
+    SELECT child.id
+    FROM family
+    CROSS JOIN LATERAL (SELECT c.id FROM durable_workflow_status AS c WHERE c.parent_id = family.id OFFSET 0) AS child
+), not_undone AS (
+    -- The calls that started a run whose undo has yet to succeed, or one of its ancestors.
+    SELECT w.parent_id AS id, w.parent_step AS step
+    FROM family
+    CROSS JOIN LATERAL (
+        SELECT w.id, w.parent_id, w.parent_step, w.headers FROM durable_workflow_status AS w WHERE w.id = family.id OFFSET 0
+    ) AS w
+    WHERE {{undo_status}} <> 'SUCCESS'
+    UNION
+    SELECT w.parent_id, w.parent_step
+    FROM not_undone
+    CROSS JOIN LATERAL (
+        SELECT w.parent_id, w.parent_step FROM durable_workflow_status AS w WHERE w.id = not_undone.id OFFSET 0
+    ) AS w
+), last_children AS (
+    -- The last such call of each run. Unlike a join, a lookup in this object is quick whatever the statistics say.
+    SELECT jsonb_object_agg(last.id, last.step) AS steps
+    FROM (SELECT id, max(step) AS step FROM not_undone WHERE id IS NOT NULL GROUP BY id) AS last
+)
 SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows', {{has_undo}}, {{undo_status}},
     w.delay_until IS NOT DISTINCT FROM {{awaiting_turn}},
     CASE w.status
@@ -52,18 +80,7 @@ SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows',
     CASE WHEN %(starts_over)s AND w.headers ? 'undo' THEN (
         SELECT min(u.step) FROM durable_undo AS u WHERE u.workflow_id = w.id
     ) END,
-    CASE WHEN %(starts_over)s AND w.status IN ('ERROR', 'CANCELLED') THEN (
-        WITH RECURSIVE descendants AS (
-            SELECT c.id, c.headers, c.parent_step AS step FROM durable_workflow_status AS c WHERE c.parent_id = w.id
-            UNION
-            SELECT below.id, below.headers, descendants.step
-            FROM descendants
-            CROSS JOIN LATERAL (
-                SELECT c.id, c.headers FROM durable_workflow_status AS c WHERE c.parent_id = descendants.id OFFSET 0
-            ) AS below
-        )
-        SELECT max(w.step) FROM descendants AS w WHERE {{undo_status}} <> 'SUCCESS'
-    ) END,
+    CASE WHEN w.status IN ('ERROR', 'CANCELLED') THEN ((SELECT steps FROM last_children) ->> w.id)::int END,
     %(starts_over)s AND strpos(w.input, %(selection)s) > 0
 FROM durable_workflow_status AS w
 {{kept_options}}
