@@ -97,7 +97,14 @@ def test_a_tool_can_have_its_own_number_of_attempts(page):
 def test_the_example_view_streams_a_run_only_if_its_id_is_in_the_users_session(page):
     page.run_snippet("write_to")
     run = ask(page)
-    response = page.agent_events(Mock(session={"runs": [run.id]}), run.id)
-    assert b"".join(response.streaming_content).startswith(b'data: {"request": 1}\n\ndata: {"text": ')
+
+    def fetch(headers):
+        return list(page.agent_events(Mock(session={"runs": [run.id]}, headers=headers), run.id))
+
+    first, *rest = fetch({})
+    assert first == b'id: 1\ndata: {"request": 1}\n\n'
+    assert rest[0].startswith(b'id: 2\ndata: {"text": ')
+    assert rest[-1].startswith(b"event: end\n")
+    assert fetch({"Last-Event-ID": "1"}) == rest
     with pytest.raises(Http404):
         page.agent_events(Mock(session={}), run.id)
