@@ -87,7 +87,7 @@ class TraceContext:
         with _use_context(caller), self._span(f"run {run.name}", SpanKind.CONSUMER, attributes):
             yield
 
-    def _step(self, step: StepContext) -> AbstractContextManager[Span]:
+    def _step(self, step: StepContext) -> AbstractContextManager[Any]:
         attributes: dict[str, Any] = {"durable.step": step.name, "durable.attempt": step.attempt}
         if step.workflow_id is not None:
             attributes |= {"messaging.message.id": step.workflow_id, "durable.step_number": step.number}
