@@ -70,6 +70,11 @@ def redact_arguments(stored: Any, workflow: str) -> list[tuple[str, Any]]:
     ]
 
 
+def read_call(stored: Any) -> PlainCall | None:
+    """Return the arguments that the function gets from a stored input, or None if they can't be read."""
+    return _unwrap(stored) or _read_plain_call(stored)
+
+
 def _read_plain_call(value: Any) -> PlainCall | None:
     """Return the `args` and `kwargs` in a stored JSON value, or None if it doesn't describe a call."""
     if not (isinstance(value, dict) and value.keys() & {"args", "kwargs"}):

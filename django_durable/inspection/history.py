@@ -114,7 +114,8 @@ EVENTS = {
 }
 # pydantic-ai names its steps after the agent, the toolset and the operation.
 TOOL_CALL = re.compile(r"(?P<agent>.+?)__.+\.call_tool:(?P<tool>.+)")
-MODEL_REQUEST = re.compile(r"(?P<agent>.+?)__model\.request(?:_stream)?")
+MODEL_REQUEST = re.compile(r"(?P<agent>.+?)__model\.request(?:_stream)?(?:\..+)?")
+AGENT_EVENTS = "__event_stream_handler"
 
 
 class State(IntEnum):
@@ -580,6 +581,8 @@ def describe_call(name: str) -> tuple[str, str]:
         return _("Tool %(tool)s") % {"tool": found["tool"]}, found["agent"]
     if found := MODEL_REQUEST.fullmatch(name):
         return _("Model request"), found["agent"]
+    if name.endswith(AGENT_EVENTS):
+        return _("Live events"), name.removesuffix(AGENT_EVENTS)
     return name, ""
 
 

@@ -7,6 +7,7 @@ from django_durable.models.history import Event, EventHistory, Message, StepOutp
 from django_durable.models.limit import Limit, LimitInUse, RateStart
 from django_durable.models.queue import DEFAULT_QUEUE, Queue, Turn
 from django_durable.models.schedule import Schedule
+from django_durable.models.submission import Submission
 from django_durable.models.workflow import WorkflowStatus
 
 __all__ = [
@@ -24,6 +25,7 @@ __all__ = [
     "Schedule",
     "StepOutput",
     "StreamEntry",
+    "Submission",
     "Turn",
     "Undo",
     "WorkflowStatus",

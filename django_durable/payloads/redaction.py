@@ -6,12 +6,15 @@ errors that code receives.
 
 from __future__ import annotations
 
+import json
 from typing import Any
 
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
 from django_durable.payloads.errors import Failure
+
+HIDDEN = "•••"
 
 
 def redacts() -> bool:
@@ -34,7 +37,27 @@ def redacted(value: Any, workflow: str, what: str, step: str | None = None) -> A
 
 
 def call_redaction(value: Any, workflow: str, what: str, step: str | None = None) -> Any:
-    return import_string(str(settings().redact))(value, workflow=workflow, what=what, step=step)
+    redact = import_string(str(settings().redact))
+    return redact(_parse_agent_parts(value), workflow=workflow, what=what, step=step)
+
+
+def _parse_agent_parts(value: Any) -> Any:
+    """Parse the JSON that pydantic-ai's messages hold as text, so that its fields can be found by name."""
+    if isinstance(value, list):
+        return [_parse_agent_parts(each) for each in value]
+    if not isinstance(value, dict):
+        return value
+    parsed = {key: _parse_agent_parts(each) for key, each in value.items()}
+    if "part_kind" in value or "part_delta_kind" in value:
+        for key in ("args", "content"):
+            if isinstance(text := value.get(key), str) and text.lstrip().startswith(("{", "[")):
+                try:
+                    parsed[key] = json.loads(text)
+                except ValueError:  # It may be JSON that was cut off.
+                    parsed[key] = HIDDEN if '":' in text else text
+        # A piece of a streamed response has no fields. The whole response is recorded too.
+        parsed |= {key: HIDDEN for key in ("args_delta", "content_delta") if value.get(key)}
+    return parsed
 
 
 def redacted_failure(failure: Failure, workflow: str, step: str | None = None) -> Failure:

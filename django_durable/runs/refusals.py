@@ -51,6 +51,9 @@ class RunFacts(NamedTuple):
     is_backing_off: bool
     has_changed_arguments: bool
     is_interrupted: bool  # whether a task with at_most_once=True has begun, and hasn't ended by itself
+    has_begun: bool  # whether such a task has begun, and hasn't succeeded
+    is_django_task: bool
+    handler: str | None  # the name of its failure handler
     # What a restart or a copy keeps; see kept_options.sql.
     start: datetime | None
     deadline: datetime | None
@@ -61,6 +64,7 @@ class RunFacts(NamedTuple):
     call_hash: str | None
     duplicate: str | None  # the unfinished run that has this id or hash, which may be the run itself
     # The remaining fields are loaded only for forking a run, rewinding it or starting it again.
+    undo_id: str | None
     first_step_with_undo: int | None
     last_child_to_undo: int | None  # the last step that started a run whose undo has yet to succeed
     has_selection: bool
@@ -129,8 +133,8 @@ WORDINGS = {
     RefusalCause.UNDO_FAILED: Wording(
         gettext_noop("with an undo that has not succeeded"),
         gettext_noop(
-            "its undo has not succeeded. Retry or resume the undo, or delete the undo run if you have "
-            "reversed the steps yourself"
+            "its undo has not succeeded. Retry or resume the undo. If you have reversed the steps yourself, "
+            "have someone delete it on the server with `manage.py durable_runs delete %(undo)s`"
         ),
     ),
     RefusalCause.CHILD_NOT_UNDONE: Wording(
@@ -298,4 +302,4 @@ def explain(refusal: Refusal, run: RunFacts, translate: Callable[[str], str] = s
         text = translate(gettext_noop("its status is %(label)s (%(status)s)"))
         return text % {"label": translate(LABELS[refusal]).lower(), "status": refusal}
     values = {"step": run.first_step_with_undo, "child": run.last_child_to_undo, "duplicate": run.duplicate}
-    return translate(WORDINGS[refusal].reason) % values
+    return translate(WORDINGS[refusal].reason) % {**values, "undo": run.undo_id}

@@ -1,5 +1,5 @@
 -- Read the facts that decide which commands may be applied to runs (runs/refusals.py).
--- The last three are expensive, and are read only if a command `starts_over`. Duplicates are looked for in `queue`,
+-- The last four are expensive, and are read only if a command `starts_over`. Duplicates are looked for in `queue`,
 -- or in each run's own if that is null.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_undo_of_run, durable_children,
 --              durable_deduplication, durable_unique_call, durable_turn_order
@@ -50,6 +50,7 @@ SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows',
         )
         ELSE true
     END,
+    w.headers ? 'begun' AND w.status <> 'SUCCESS', w.headers ? 'task', w.headers #>> '{on_failure,name}',
     kept.start, kept.deadline, kept.expires_at, kept.was_late,
     (least(kept.deadline, kept.expires_at) <= statement_timestamp()) IS TRUE,
     kept.deduplication_id, w.headers ->> 'unique_call',
@@ -76,6 +77,9 @@ SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows',
             )
             LIMIT 1
         )
+    ) END,
+    CASE WHEN %(starts_over)s AND {{has_undo}} THEN (
+        SELECT f.id {{follow_ups}} AND f.name = w.headers #>> '{undo,name}' LIMIT 1
     ) END,
     CASE WHEN %(starts_over)s AND w.headers ? 'undo' THEN (
         SELECT min(u.step) FROM durable_undo AS u WHERE u.workflow_id = w.id
