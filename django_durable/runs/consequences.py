@@ -63,10 +63,8 @@ TEXTS = {
         "number",
     ),
     Consequence.MAY_FINISH: ngettext_lazy(
-        "%(count)s run is executing. A step or a task that is in progress may still finish and have its "
-        "effect.",
-        "%(count)s runs are executing. Steps and tasks that are in progress may still finish and have their "
-        "effects.",
+        "%(count)s run is executing. Work that is in progress may still finish and have its effect.",
+        "%(count)s runs are executing. Work that is in progress may still finish and have its effect.",
         "number",
     ),
     Consequence.HANDLER_HAS_STARTED: ngettext_lazy(

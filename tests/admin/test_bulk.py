@@ -10,9 +10,12 @@ from django.contrib.admin.models import LogEntry
 from django.db import OperationalError, connection
 from django.db.models.functions import Now
 from django.urls import reverse
+from django.utils import timezone
 
 from django_durable import Status, control
 from django_durable.admin.runs import bulk
+from django_durable.admin.runs.actions import CommandInput
+from django_durable.admin.runs.filters import ChosenRuns
 from django_durable.models import WorkflowStatus
 from tests.admin.runs import claim, run_in
 from tests.factories import ExecutorFactory, QueueFactory
@@ -96,10 +99,9 @@ def test_a_run_that_failed_after_the_confirmation_page_was_shown_is_not_retried(
 def test_a_large_bulk_action_enqueues_a_background_run_and_redirects_to_that_runs_page(admin_client, drain):
     ExecutorFactory()
     QueueFactory(name="mail")
-    for _ in range(5):
-        queued(queue="mail")
-    response = admin_client.post(ask(admin_client, "cancel", queue="mail").context["address"], follow=True)
-    assert not WorkflowStatus.objects.filter(status=Status.CANCELLED).exists()
+    failed(5, queue="mail")
+    response = admin_client.post(ask(admin_client, "retry", queue="mail").context["address"], follow=True)
+    assert statuses(queue="mail") == [Status.ERROR]
     run = WorkflowStatus.objects.get(name=bulk.NAME)
     assert response.request["PATH_INFO"] == reverse("admin:durable_workflowstatus_change", args=[run.pk])
     assert LogEntry.objects.get().object_id == run.pk
@@ -111,11 +113,11 @@ def test_a_background_bulk_action_counts_the_runs_that_it_changes_and_those_that
 ):
     ExecutorFactory()
     QueueFactory(name="mail", paused_at=Now())
-    runs = [run_in(Status.ENQUEUED, queue="mail") for _ in range(5)]
+    runs = failed(5, queue="mail")
     run_in(Status.SUCCESS, queue="mail")
-    admin_client.post(ask(admin_client, "cancel", queue="mail").context["address"])
+    admin_client.post(ask(admin_client, "retry", queue="mail").context["address"])
     drain()
-    assert statuses(pk__in=[run.pk for run in runs]) == [Status.CANCELLED]
+    assert statuses(pk__in=[run.pk for run in runs]) == [Status.ENQUEUED]
     page = admin_client.get(
         reverse(
             "admin:durable_workflowstatus_change",
@@ -246,7 +248,8 @@ class TestErrorInOneRun:
     def test_a_background_bulk_action_counts_an_error_in_one_run_and_changes_the_others(
         self, admin_client, drain
     ):
-        address = self.cancel(admin_client).request["PATH_INFO"]
+        run = bulk.start("cancel", ChosenRuns({"queue": "mail"}, timezone.now()), CommandInput(by="ann"), 5)
+        address = f"{LIST}{run.id}/change/"
         drain()
         assert statuses(name=bulk.NAME) == [Status.SUCCESS]
         assert statuses(pk__in=list("acde")) == [Status.CANCELLED]

@@ -7,6 +7,7 @@ from django.urls import reverse
 from django.utils.html import strip_tags
 
 from django_durable.testing import drain, fail_step
+from tests.admin.forms import open_form
 from tests.support.follow_ups import shop  # noqa: F401
 
 pytestmark = pytest.mark.django_db
@@ -37,7 +38,7 @@ def test_the_admin_warns_that_cancelling_undoes_steps_and_then_refuses_to_fork_t
     run = shop.buy.enqueue(7, "wait")
     drain()
     assert "cannot resume" in admin_client.get(command(run, "cancel")).text
-    admin_client.post(command(run, "cancel"))
+    open_form(admin_client, command(run, "cancel"), "Cancel run").submit(admin_client)
     response = admin_client.post(command(run, "fork"), follow=True)
     assert "Its steps are being undone" in response.text
     assert "has not been undone yet" in response.text

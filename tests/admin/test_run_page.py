@@ -41,6 +41,7 @@ from django_durable.inspection import history
 from django_durable.models import Executor, Limit, Message, Queue, WorkflowStatus
 from django_durable.runs.enqueue import DROPPED_ARGUMENTS
 from django_durable.testing import drain, shift
+from tests.admin.forms import Page
 from tests.admin.runs import altered, back_off, call_step, claim, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 from tests.support.run_page import page, rows, shown, times
@@ -171,9 +172,10 @@ class TestCommands:
     def test_cancelling_a_run_also_cancels_its_children(self, admin_client):
         parent = run_in(Status.WAITING, does=lambda: echo(1))
         child = parent.children.get()
-        assert admin_client.get(command(parent, "cancel")).context["children"] == 1
+        question = admin_client.get(command(parent, "cancel"))
+        assert "1 unfinished descendant is cancelled too" in question.text
         assert control.handle(parent.pk).status == Status.WAITING
-        admin_client.post(command(parent, "cancel"), {"reason": "duplicate"})
+        Page(question).find("Cancel run").submit(admin_client, reason="duplicate")
         assert control.handle(child.pk).status == Status.CANCELLED
         for run in (parent, child):
             assert shown(admin_client, run)["headline"].startswith("by admin at ")
@@ -202,7 +204,8 @@ class TestCommands:
     def test_a_message_with_invalid_json_is_rejected_with_an_error(self, admin_client):
         run = run_in(Status.WAITING)
         address = shown(admin_client, run)["message"]["address"]
-        for given, error in (("{", "Enter a valid JSON."), ("", "This field is required.")):
+        invalid = 'Enter valid JSON. Text needs double quotes, as in "yes".'
+        for given, error in (("{", invalid), ("", "This field is required.")):
             form = admin_client.post(address, {"topic": "paid", "message": given}).context["form"]
             assert (form.errors["message"], form["topic"].value()) == ([error], "paid")
         assert not Message.objects.exists()

@@ -74,11 +74,11 @@ def describe(address):
 
 def find_forms(client):
     """Follow the links of our pages, and return each form that they have, by its route and its label."""
-    waiting, seen, forms = [ROOT, f"{RUNS}?queue=default"], set(), {}
+    waiting, seen, forms = [ROOT, f"{RUNS}?queue=default"], set(), {}  # With a filter, the list has more.
     while waiting:
         address = waiting.pop()
         path = urlsplit(address).path
-        if not path.startswith(ROOT) or (path in seen and address != f"{RUNS}?queue=default"):
+        if not path.startswith(ROOT) or path in seen:
             continue
         seen.add(path)
         page = Page(client.get(address, follow=True))

@@ -27,6 +27,7 @@ from django_durable.testing.draining import EndlessDrain
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.maintenance.timers import enqueue_delayed
 from django_durable.workflows.runtime.context import enclosing_workflow
+from tests.admin.forms import open_form
 from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
 from tests.support.waiting import until
@@ -197,7 +198,7 @@ class TestNaming:
             assert "can happen twice" in question.text
         drain()
         assert work.starts == 1
-        admin_client.post(button, {"confirmed": "yes"})
+        open_form(admin_client, button, verb.title()).submit(admin_client)
         drain()
         assert (run.status, work.starts) == (Status.SUCCEEDED, 2)
 

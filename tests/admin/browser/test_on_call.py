@@ -87,14 +87,11 @@ def test_an_operator_retries_only_the_runs_with_a_given_error(hands):
     assert count(Status.ERROR, name="mail.send") == 6
 
 
-def test_an_operator_cancels_many_runs_of_a_paused_queue(hands, monkeypatch):
-    monkeypatch.setattr(detail, "REFRESH", 1)
+def test_an_operator_cancels_many_runs_of_a_paused_queue(hands):
     hands.open().click("link", "150", within="#durable-queues", exact=True)
     hands.click("link", "Cancel…", within=".durable-list-head")
     hands.click("button", "Cancel 150 runs")
-    hands.sees("0 runs cancelled")
-    execute("default")
-    hands.sees("150 runs cancelled")  # The page refreshes itself.
+    hands.sees("150 runs cancelled")
     assert hands.clicks <= 5
     assert count(Status.CANCELLED, queue="reports") == 150
 
