@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from html import unescape
 from html.parser import HTMLParser
 from typing import NamedTuple
 from urllib.parse import urljoin
@@ -86,4 +87,4 @@ def open_form(client, address, label):
 
 
 def told(response):
-    return [str(message) for message in response.context["messages"]]
+    return [unescape(str(message)) for message in response.context["messages"]]

@@ -73,8 +73,9 @@ class ArgumentsForm(forms.Form):
         ):
             raise forms.ValidationError(_('Enter {"args": […], "kwargs": {…}}.'))
         check_edited(given, self.stored)
-        self._check_fit(given)
-        return {"args": given.get("args", []), "kwargs": given.get("kwargs", {})}
+        call = {"args": given.get("args", []), "kwargs": given.get("kwargs", {})}
+        self._check_fit(call)
+        return call
 
     def _check_fit(self, given: dict[str, Any]) -> None:
         parameters, call = list_parameters(self.name), read_call(given)

@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 COUNT = 12_000  # more than a question counts, and many batches
 
 
-def test_no_waiting_run_starts_while_a_cancel_is_under_way(admin_client, start_worker):
+def test_no_waiting_run_starts_while_a_cancel_is_under_way(admin_client, start):
     echo.enqueue_many([((number,), {}) for number in range(COUNT)])
     form = open_form(admin_client, f"/admin/durable/workflowstatus/ask/cancel/?name={echo.name}", "Cancel")
     runs, waiting = WorkflowStatus.objects.all(), []
@@ -26,7 +26,7 @@ def test_no_waiting_run_starts_while_a_cancel_is_under_way(admin_client, start_w
             waiting.extend(runs.filter(status=Status.ENQUEUED).values_list("pk", flat=True))
         return execute(sql, params, many, context)
 
-    start_worker()
+    start()
     until(runs.filter(status=Status.SUCCESS).exists)
     with connection.execute_wrapper(note_waiting_runs):
         assert told(form.submit(admin_client))[0].endswith("runs cancelled.")
