@@ -81,9 +81,9 @@ TEXTS = {
     ),
     Consequence.AT_MOST_ONCE: ngettext_lazy(
         "%(count)s task must not restart by accident. It had begun, and may have done some or all of its "
-        "work. Check that first, or its payments, emails and other effects can happen twice.",
+        "work. Check that first.",
         "%(count)s tasks must not restart by accident. They had begun, and may have done some or all of "
-        "their work. Check that first, or their payments, emails and other effects can happen twice.",
+        "their work. Check that first.",
         "number",
     ),
     Consequence.TASK_RESTARTS: ngettext_lazy(
@@ -124,7 +124,7 @@ def list_consequences(verb: str, run: RunFacts) -> list[Consequence]:
         Consequence.HANDLER_HAS_STARTED: repeats and has_handler and has_ended_badly,
         Consequence.ORIGINAL_CONTINUES: copies and run.status not in FINAL,
         Consequence.AT_MOST_ONCE: repeats and run.has_begun,
-        Consequence.TASK_RESTARTS: (repeats or verb == "retry_now") and is_task and not run.has_begun,
+        Consequence.TASK_RESTARTS: (repeats or verb == "retry_now") and is_task,
         Consequence.LATE: repeats and run.was_late,
         Consequence.UNDO_ABANDONED: verb == "delete" and (run.has_failed_undo or is_failed_undo),
     }
