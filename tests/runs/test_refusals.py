@@ -201,7 +201,7 @@ def test_the_admins_cancel_confirmation_does_not_count_descendants_of_a_finished
     workflow(name="parent")(lambda: store.buy.enqueue(7, "wait").id).enqueue()
     drain()
     context = ask(admin_client, "cancel", name="parent").context
-    assert (context["allowed"], context["descendants"], context["undone"]) == (0, 0, 0)
+    assert (context["allowed"], context["consequences"]) == (0, [])
 
 
 def test_the_retry_command_reports_why_it_skipped_each_group_of_runs(store):
