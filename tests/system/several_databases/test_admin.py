@@ -65,10 +65,10 @@ def test_an_admin_button_uses_its_pages_database_even_if_another_tab_selects_a_d
 def test_a_bulk_action_changes_runs_only_in_the_selected_database(admin_client, monkeypatch):
     monkeypatch.setattr("django_durable.admin.runs.bulk.AT_ONCE", 0)
     near, far = (double.using(delay=3600, queue=queue).enqueue(1) for queue in ("mail", "bulk"))
-    url = f"{RUNS}ask/cancel/?status=DELAYED&database=second"
+    url = f"{RUNS}ask/start_now/?status=DELAYED&database=second"
     admin_client.post(*post_targets(admin_client.get(url).text, url))
-    assert drain() == 1
-    assert (near.status, far.status) == ("DELAYED", "CANCELLED")
+    assert drain() == 2
+    assert (near.status, far.status) == ("DELAYED", "SUCCESS")
 
 
 def test_a_link_without_a_database_uses_the_database_of_the_referring_page(admin_client):
