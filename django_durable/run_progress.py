@@ -6,7 +6,9 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from django_durable.core.states import BEGUN, FINAL, Status
+from django_durable.core.validators import is_number
 from django_durable.database import routing, statements
+from django_durable.inspection.history import parse_percent
 from django_durable.models import Event, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.runs.caller_context import build_tenant_filter
@@ -39,7 +41,7 @@ class RunProgress:
 
     @property
     def percent(self) -> int | None:
-        return None if self.share is None else int(self.share * 100)
+        return parse_percent(str(self.share))
 
     def as_json(self) -> dict[str, Any]:
         return {**asdict(self), "percent": self.percent}
@@ -80,7 +82,7 @@ def _row(run: Handle) -> WorkflowStatus | None:
 def _share(status: str, reported: object) -> float | None:
     if status == Status.SUCCESS:
         return 1.0
-    if not isinstance(reported, int | float) or isinstance(reported, bool):
+    if not is_number(reported) or not 0 <= round(reported, 8) <= 1:
         return None
     return min(max(float(reported), 0.0), 1.0)
 

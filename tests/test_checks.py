@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from datetime import timedelta
 
 import pytest
 from django.core.checks import Tags, run_checks
@@ -66,8 +67,8 @@ def test_the_check_command_runs_the_package_checks(settings):
         ({"CONTEXT": "a.b"}, "['CONTEXT'] must be a list"),
         ({"CONTEXT": ["nowhere.to.be_found"]}, "'nowhere.to.be_found' in DURABLE['CONTEXT']"),
         ({"CONTEXT": ["tests.testapp.workflows.echo"]}, "has no capture()"),
-        ({"RETENTION": {"PENDING": 5}}, "['RETENTION'] must be succeeded"),
-        ({"RETENTION": {"failed": 5, "ERROR": 9}}, "two keys"),
+        ({"RETENTION": {"PENDING": None}}, "['RETENTION'] must be succeeded"),
+        ({"RETENTION": {"failed": None, "ERROR": None}}, "two keys"),
         ({"RETENTION": {"SUCCESS": -5}}, "['RETENTION']['SUCCESS']"),
         ({"RETENTION": 5}, "['RETENTION'] must be a dict"),
         ({"QUEUES": 5}, "['QUEUES'] must be a dict"),
@@ -140,9 +141,10 @@ def test_inconsistent_settings_cause_a_warning(settings, durable, warned):
     [
         ({}, ["durable.W007"]),
         ({"SUCCESS": None}, ["durable.W007"]),
-        ({"ERROR": 60}, ["durable.W007"]),
-        ({"SUCCESS": 60}, []),
-        ({"SUCCESS": 0}, []),
+        ({"ERROR": timedelta(minutes=1)}, ["durable.W007"]),
+        ({"SUCCESS": timedelta(minutes=1)}, []),
+        ({"SUCCESS": timedelta(0)}, []),
+        ({"SUCCESS": 90}, ["durable.E003"]),
         ("a week", ["durable.E003"]),
     ],
     ids=str,

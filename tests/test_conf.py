@@ -73,6 +73,9 @@ def test_several_invalid_values_are_reported_one_at_a_time():
 
 
 def test_the_retention_setting_accepts_the_status_labels_that_the_admin_shows(settings):
-    settings.DURABLE = {"RETENTION": {"succeeded": 1, "Failed": 2, "CANCELLED": 3, "quarantined": None}}
+    one, two, three = (timedelta(seconds=each) for each in (1, 2, 3))
+    settings.DURABLE = {
+        "RETENTION": {"succeeded": one, "Failed": two, "CANCELLED": three, "quarantined": None}
+    }
     expected = {"SUCCESS": 1, "ERROR": 2, "CANCELLED": 3, "MAX_RECOVERY_ATTEMPTS_EXCEEDED": None}
     assert durable().retention == expected

@@ -17,28 +17,17 @@ from functools import lru_cache
 from typing import Protocol
 from zoneinfo import ZoneInfo
 
-from cronsim import CronSim, CronSimError
+from cronsim import CronSim
 
+from django_durable.core.cron_lines import describe, never_matches, parse
 from django_durable.core.durations import LONGEST_DURATION, in_words
+from django_durable.core.instants import time_zone
 from django_durable.core.run import EPOCH
 from django_durable.core.validators import invalid
 from django_durable.exceptions import InvalidOption
-from django_durable.exceptions.messages import quoted
 
 LONGEST_NAME = 200  # bytes of a schedule's name, which has to fit in a run's id with a timestamp
 SECOND = timedelta(seconds=1)
-SOME_DAY = datetime(2001, 1, 1)
-NICKNAMES = {
-    "@hourly": "0 * * * *",
-    "@daily": "0 0 * * *",
-    "@midnight": "0 0 * * *",
-    "@weekly": "0 0 * * 0",
-    "@monthly": "0 0 1 * *",
-    "@yearly": "0 0 1 1 *",
-    "@annually": "0 0 1 1 *",
-}
-LARGEST_STEPS = {5: (60, 24, 31, 12, 7), 6: (60, 60, 24, 31, 12, 7)}  # the largest step of each field
-MACHINE_ZONES = ("localtime", "posixrules", "Factory")  # These differ from machine to machine.
 
 
 class Times(Protocol):
@@ -65,7 +54,7 @@ class Cron:
     _parsed: CronSim = field(init=False, repr=False, compare=False)
 
     def __post_init__(self) -> None:
-        parsed = _parse(self.expression)
+        parsed = parse(self.expression)
         object.__setattr__(self, "_parsed", parsed)
         object.__setattr__(self, "zone", time_zone(self.timezone))
         is_every_hour = parsed.parts[2].startswith("*") and len(parsed.hours) == 24  # not `*/2`
@@ -79,11 +68,11 @@ class Cron:
             found = self._on_the_clock(wall)
             if found > instant:
                 return found
-        raise _never_matches(self.expression)
+        raise never_matches(self.expression)
 
     def in_words(self) -> str:
-        zone = "" if self.follows_elapsed_time else f" ({self.timezone})"
-        return f"{self._parsed.explain()}{zone}"
+        is_alike_everywhere = self.follows_elapsed_time and set(self._parsed.parts[3:]) == {"*"}
+        return describe(self._parsed) + ("" if is_alike_everywhere else f" ({self.zone.key})")
 
     def _wall_times(self, local: datetime) -> Iterator[datetime]:
         """Iterate over the naive times after `local` that match the expression, ignoring clock changes."""
@@ -119,7 +108,7 @@ class Cron:
                 found = wall.replace(tzinfo=self.zone, fold=fold).astimezone(UTC)
                 if found > instant and self._shows(found, wall):
                     return found
-        raise _never_matches(self.expression)
+        raise never_matches(self.expression)
 
     def _shows(self, instant: datetime, wall: datetime) -> bool:
         return instant.astimezone(self.zone).replace(tzinfo=None) == wall
@@ -192,43 +181,3 @@ def latest(times: Times, start: datetime, end: datetime) -> datetime | None:
         if found is not None or since == start:
             return found
         back *= 2
-
-
-def time_zone(name: object) -> ZoneInfo:
-    """Return the named time zone. Raise InvalidOption if it is unknown or depends on the machine."""
-    if isinstance(name, str) and name not in MACHINE_ZONES:
-        try:
-            return ZoneInfo(name)
-        except (LookupError, OSError, ValueError):
-            pass
-    raise InvalidOption(
-        f'unknown time zone {quoted(name)}; use a name such as "Europe/Berlin" or "UTC" '
-        "(if no zone is found, install the tzdata package)"
-    )
-
-
-def _parse(expression: object) -> CronSim:
-    if not isinstance(expression, str):
-        raise invalid("cron", "a string such as '0 9 * * mon-fri'", expression)
-    text = NICKNAMES.get(expression.strip().lower(), expression)
-    try:
-        _check_steps(text.split())
-        next(CronSim(text, SOME_DAY))
-        return CronSim(text, SOME_DAY)
-    except (CronSimError, ValueError) as error:  # int() rejects a number with thousands of digits.
-        raise InvalidOption(f"the cron expression {quoted(expression)} cannot be read: {error}") from None
-    except StopIteration:
-        raise _never_matches(expression) from None
-
-
-def _check_steps(fields: list[str]) -> None:
-    """Reject a cron step that exceeds its field's range: `*/90` in minutes would silently mean hourly."""
-    for text, most in zip(fields, LARGEST_STEPS.get(len(fields), ()), strict=False):
-        for part in text.split(","):
-            step = part.partition("/")[2]
-            if step.isdecimal() and int(step) > most:
-                raise CronSimError(f"a step of {step} is longer than the field, which has {most}")
-
-
-def _never_matches(expression: str) -> InvalidOption:
-    return InvalidOption(f"the cron expression {quoted(expression)} never matches")

@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
+from contextlib import suppress
 from datetime import timedelta
 from fractions import Fraction
 from typing import Any
+
+from django.utils.dateparse import parse_duration
 
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
@@ -26,14 +30,58 @@ LARGEST_FIRST = (("d", UNITS["d"]), ("h", UNITS["h"]), ("min", UNITS["min"]))
 MICROSECOND = timedelta(microseconds=1)
 NUMBER = r"(\d+)(?:\.(\d+))?"
 PART = re.compile(rf"{NUMBER}\s*([a-z]*)", re.ASCII)
-DURATION = re.compile(rf"{NUMBER}|(?:{NUMBER}\s*(?:{'|'.join(UNITS)})\s*)+", re.ASCII)
+WITH_UNITS = re.compile(rf"(?:{NUMBER}\s*(?:{'|'.join(UNITS)})\s*)+", re.ASCII)
+BARE_NUMBER = re.compile(NUMBER, re.ASCII)
+SEPARATOR = re.compile(r"(?<=[a-z])(,? and |,)(?= ?\d)")
+# The formats of Django that have one meaning: ISO 8601, and hours with minutes and seconds.
+DJANGO_FORMAT = re.compile(r"PT?\d.*|(\d+ (days?,? )?)?\d+:\d\d:\d\d(\.\d{1,6})?", re.ASCII)
 MAX_DIGITS = 20  # on each side of the decimal point; no valid duration needs that many
+
+
+def ambiguous(given: object, readings: Sequence[str]) -> InvalidOption:
+    """Return the error for input that could mean several things. Each reading says how to write one."""
+    return InvalidOption(f"{quoted(given)} is ambiguous; write {' or '.join(readings)}")
 
 
 def read(text: str) -> timedelta:
     """Parse a duration to the microsecond, or raise InvalidOption. A bare number means seconds."""
-    if not looks_like_duration(text):
-        raise InvalidOption(f"{quoted(text)} is not a duration; use a value such as 30s, 1m, 1h30m or 1d")
+    text = text.strip()
+    if has_units(text) or BARE_NUMBER.fullmatch(text):
+        _refuse_months(text, "M")
+        return _add_parts(text)
+    if clock := re.fullmatch(r"(\d\d?):(\d\d)", text):
+        raise ambiguous(text, [clock.expand(r"\1h\2m"), clock.expand(r"\1m\2s")])
+    with suppress(OverflowError, ValueError):
+        found = parse_duration(text) if DJANGO_FORMAT.fullmatch(text) else None
+        if found is not None and found <= LONGEST_DURATION:
+            return found
+    raise InvalidOption(f"{quoted(text)} is not a duration; use a value such as 30s, 1m, 1h30m or 1d")
+
+
+def read_age(text: str) -> timedelta:
+    """Parse a duration after which something is deleted. `3` could mean days there, and `6m` months."""
+    age, text = read(text), text.strip()
+    if BARE_NUMBER.fullmatch(text):
+        raise ambiguous(text, [f"{text}d for days", f"{text}s for seconds"])
+    if has_units(text):
+        _refuse_months(text, "m")
+    return age
+
+
+def has_units(text: str) -> bool:
+    """Return whether the text has the syntax of a duration such as `1h30m`."""
+    return WITH_UNITS.fullmatch(_normalize(text)) is not None
+
+
+def _refuse_months(text: str, unit: str) -> None:
+    """Raise InvalidOption if the text has this unit, unless hours or seconds show that it means minutes."""
+    found = re.search(rf"([\d.]+)\s*{unit}(?![a-zA-Z])", text)
+    if found and not {"h", "s"} & {each for _, _, each in PART.findall(_normalize(text))}:
+        count = float(found[1])
+        raise ambiguous(text, [f"{count:g}min for minutes", f"{count * 30:g}d for months"])
+
+
+def _add_parts(text: str) -> timedelta:
     too_long = InvalidOption(f"{quoted(text)} is too long; the maximum is {LONGEST_DURATION.days} days")
     too_precise = InvalidOption(f"{quoted(text)} is too precise; the smallest unit is microseconds")
     microseconds = Fraction(0)
@@ -49,13 +97,9 @@ def read(text: str) -> timedelta:
     return int(microseconds) * MICROSECOND
 
 
-def looks_like_duration(text: str) -> bool:
-    """Return whether the string has the syntax of a duration. It may still be too long or too precise."""
-    return DURATION.fullmatch(_normalize(text)) is not None
-
-
 def _normalize(text: str) -> str:
-    return SPELLED_OUT_UNIT.sub(lambda unit: SPELLED_OUT.get(unit[1], unit[1]), text.strip().lower())
+    text = SEPARATOR.sub(" ", text.strip().lower())
+    return SPELLED_OUT_UNIT.sub(lambda unit: SPELLED_OUT.get(unit[1], unit[1]), text)
 
 
 def in_words(duration: timedelta) -> str:

@@ -15,6 +15,7 @@ from typing import Any, Literal, NamedTuple, get_args
 
 from django_durable.core.retry import MAX_ATTEMPTS
 from django_durable.core.validators import (
+    check_age,
     check_aware_datetime,
     check_boolean,
     check_duration,
@@ -100,8 +101,8 @@ def _check_time(name: str, value: datetime) -> datetime:
     return value.astimezone(UTC)
 
 
-def _check_keep(name: str, value: timedelta | float) -> timedelta:
-    if (keep := check_duration(name, value)) < SHORTEST_KEEP:
+def _check_keep(name: str, value: timedelta) -> timedelta:
+    if (keep := check_age(name, value)) < SHORTEST_KEEP:
         raise invalid(name, "at least a minute", keep.total_seconds())
     return keep
 
@@ -169,7 +170,7 @@ class Options:
         PER_CALL | CreatedVia.DECORATOR | CreatedVia.TASK,
         default=False,
     )
-    keep: timedelta | float | None = _option(_check_keep, Storage.HEADER)
+    keep: timedelta | None = _option(_check_keep, Storage.HEADER)
     # The rows that the run is about, which `payloads.row_keys` checks. In a decorator, it names parameters.
     about: Any = _option(None, Storage.DERIVED, PER_CALL | CreatedVia.TASK)
 

@@ -8,19 +8,21 @@ from __future__ import annotations
 
 import math
 import unicodedata
-from collections.abc import Collection
+from collections.abc import Collection, Container, Iterable
 from datetime import datetime, timedelta
 from enum import Enum
 from string import Formatter
 from typing import Any, Literal, TypeGuard, overload
 
-from django_durable.core.durations import LONGEST_DURATION, in_seconds
+from django_durable.core.durations import LONGEST_DURATION, ambiguous, in_seconds
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted
 
 LARGEST_INTEGER = 2**31 - 1  # the largest value of an integer column
 # A B-tree entry is limited to 2,704 bytes. An index on three columns of this size stays well below that.
 MAX_BYTES = 255
+# The words with which people write a boolean, as in an environment variable.
+FLAGS = dict.fromkeys(("true", "yes", "on", "1"), True) | dict.fromkeys(("false", "no", "off", "0"), False)
 PRIORITIES = range(-100, 101)
 INVISIBLE = {"Cc", "Cf", "Zs", "Zl", "Zp"}
 # Characters that are invisible although Unicode classes them as letters, symbols or marks: Hangul fillers,
@@ -74,6 +76,17 @@ def check_duration(
         if duration <= maximum:
             return duration
     raise invalid(name, f"between 0 and {maximum.days} days", value)
+
+
+def check_age(name: str, value: object) -> timedelta:
+    """Validate a duration after which runs are deleted. A number is refused, because it may count days."""
+    if is_number(value):
+        raise InvalidOption(
+            f"{name}: {ambiguous(value, [f'timedelta({unit}={value})' for unit in ('days', 'seconds')])}"
+        )
+    if not isinstance(value, timedelta):
+        raise invalid(name, "a timedelta", value)
+    return check_duration(name, value)
 
 
 def check_delay(name: str, value: object, *, maximum: timedelta = LONGEST_DURATION) -> float:
@@ -130,6 +143,16 @@ def check_identifier(
             kind, f"is {size} bytes long in UTF-8, but the limit is {max_bytes}. Shorten it, or use its hash"
         )
     return value
+
+
+def read_queue_names(given: str | Iterable[str], known: Container[str]) -> list[str]:
+    """Return the names in texts such as "mail, billing". The name of a `known` queue may contain a comma."""
+    names = []
+    for text in [given] if isinstance(given, str) else given:
+        is_list = "," in text and text not in known
+        parts = [part.strip() for part in text.split(",") if part.strip()] if is_list else [text]
+        names += [check_identifier("queue name", part) for part in parts or [""]]
+    return list(dict.fromkeys(names))
 
 
 def _explain_wrong_type(value: object) -> str:

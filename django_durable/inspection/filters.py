@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, fields
@@ -22,6 +23,7 @@ from django_durable.core.validators import check_aware_datetime, check_boolean, 
 from django_durable.database import statements
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
+from django_durable.inspection.names import find_unknown
 from django_durable.inspection.search import has_attributes, has_error, matches_search, with_kind
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
@@ -47,6 +49,8 @@ Counts = dict[Any, int]
 LARGEST_NUMBER = 10**18  # the largest offset or limit; well within PostgreSQL's range
 Strings = str | Collection[str] | None
 ChosenIds = AnyRun | Collection[AnyRun] | None
+
+logger = logging.getLogger("django_durable")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -220,7 +224,17 @@ def find(filters: Filters, using: str) -> list[WorkflowStatus]:
     runs = build_queryset(filters, using).annotate(
         is_listed_as_interrupted=Value(bool(filters.was_interrupted))
     )
-    return list(runs.defer(*HEAVY).order_by(*order)[filters.offset : end])
+    found = list(runs.defer(*HEAVY).order_by(*order)[filters.offset : end])
+    if not found:
+        _warn_about_typos(filters, using)
+    return found
+
+
+def _warn_about_typos(filters: Filters, using: str) -> None:
+    """Log the names that resemble known ones. It's no error, because another service may declare them."""
+    for unknown in find_unknown(filters, using):
+        if unknown.meant and not unknown.has_runs(using):
+            logger.warning("No run matches, and %s", unknown)
 
 
 def count(filters: Filters, by: tuple[str, ...], using: str) -> Counts:
@@ -236,6 +250,8 @@ def count(filters: Filters, by: tuple[str, ...], using: str) -> Counts:
     times = {name: TIME_GROUPS[name] for name in by if name in TIME_GROUPS}
     runs = build_queryset(filters, using).order_by().annotate(**times)
     rows = runs.values_list(*by).annotate(runs=Count("*"))
+    if not rows:
+        _warn_about_typos(filters, using)
     return {row[0] if len(by) == 1 else row[:-1]: row[-1] for row in rows}
 
 

@@ -618,12 +618,12 @@ def read_percent(run: WorkflowStatus) -> int | None:
 
 
 def parse_percent(reported: str | None) -> int | None:
-    """Convert the fraction that `progress()` stored to a percentage. Return None if it isn't a number."""
+    """Convert the fraction that `progress()` stored to a percentage. Return None for any other value."""
     try:
-        # Rounding first keeps 0.29 from becoming 28.
-        return min(max(int(round(float(reported or "") * 100, 6)), 0), 100)
-    except (OverflowError, ValueError):
+        percent = round(float(reported or "") * 100, 6)  # Rounding keeps 0.29 from becoming 28.
+    except ValueError:
         return None
+    return int(percent) if 0 <= percent <= 100 else None
 
 
 def round_wait(span: timedelta) -> timedelta:

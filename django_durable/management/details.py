@@ -10,6 +10,7 @@ from typing import Any
 from django_durable import control
 from django_durable.core.durations import in_words
 from django_durable.core.header_keys import FOLLOWS_HEADER, OCCURRENCE_HEADER
+from django_durable.core.instants import format_instant
 from django_durable.core.record_names import BATCH_POSITION, GIVEN_UP, RETRIES, WAITS
 from django_durable.core.states import LABELS, PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.database import routing
@@ -27,7 +28,7 @@ from django_durable.inspection.history import (
 )
 from django_durable.inspection.log_lines import RunLog, read_log
 from django_durable.inspection.payloads import Payload, Retries, parse_retries
-from django_durable.management.arguments import format_age, format_instant
+from django_durable.management.arguments import format_age
 from django_durable.management.output import pluralize, printable, table
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW

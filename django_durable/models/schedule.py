@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from datetime import datetime
+from typing import Any
 
 from django.core.exceptions import ValidationError
 from django.db import models
@@ -11,7 +12,9 @@ from django.db.models import F, Q
 from django.db.models.functions import Now
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.core.cron import LONGEST_NAME, Times, build_times, time_zone
+from django_durable.core.cron import LONGEST_NAME, Times, build_times
+from django_durable.core.cron_lines import read_cron
+from django_durable.core.instants import time_zone
 from django_durable.core.options import EARLIEST, LATEST, CreatedVia, Options, list_options
 from django_durable.core.validators import check_identifier, check_optional_duration, invalid
 from django_durable.database.statements import aware
@@ -139,20 +142,25 @@ class Schedule(Settable):
             raise ValidationError(errors)
 
 
-def _check_times(row: Schedule) -> None:
+def _clean_times(row: Schedule) -> None:
     """Raise InvalidOption unless the schedule has either a valid cron expression or a valid interval."""
     if row.cron is None and row.interval is None:
         raise InvalidOption("a schedule needs a cron expression or an interval")
     if row.cron is not None and row.interval is not None:
         raise InvalidOption("a cron expression and an interval are mutually exclusive; set only one")
+    row.cron = row.cron and read_cron(row.cron)
     build_times(row.cron, row.interval, "UTC")  # An invalid time zone is reported separately.
+
+
+def _clean_zone(row: Schedule) -> None:
+    row.zone = time_zone(row.zone).key
 
 
 CHECKS: dict[str, Callable[[Schedule], object]] = {
     "name": lambda row: check_identifier("schedule name", row.name, max_bytes=LONGEST_NAME),
     "queue": lambda row: check_identifier("queue name", row.queue, optional=True),
-    "cron": _check_times,
-    "zone": lambda row: time_zone(row.zone),
+    "cron": _clean_times,
+    "zone": _clean_zone,
     "jitter": lambda row: check_optional_duration("jitter", row.jitter),
     "options": lambda row: run_options(row.options),
 }
@@ -166,4 +174,10 @@ def run_options(given: object) -> Options:
         raise InvalidOption(
             f"a schedule has no option {', '.join(unknown)}. Its options are {', '.join(OPTIONS)}"
         )
-    return Options(**given)
+    return Options(**load_options(given))
+
+
+def load_options(stored: Mapping[str, Any]) -> dict[str, Any]:
+    """Convert the JSON of a schedule's options to keywords of `Options`, where `keep` can't be a number."""
+    keep = check_optional_duration("keep", stored.get("keep"))
+    return {**stored} if keep is None else {**stored, "keep": keep}

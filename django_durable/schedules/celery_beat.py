@@ -19,6 +19,8 @@ from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.utils.timezone import get_default_timezone
 
+from django_durable.core.cron_lines import CELERY_FIELDS, list_celery_fields
+from django_durable.core.instants import format_instant
 from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.exceptions import DurableError, InvalidOption
@@ -29,8 +31,6 @@ from django_durable.schedules.management import explain_not_schedulable, set_sch
 
 APP = "django_celery_beat"
 CELERY_CLEANUP_TASK = "celery.backend_cleanup"
-# Celery accepts long names such as "monday", but cron accepts only "mon".
-LONG_NAME = re.compile(r"([a-z]{3})[a-z]+", re.IGNORECASE)
 BROKER_OPTIONS = {
     "exchange": "set its queue instead",
     "routing_key": "set its queue instead",
@@ -100,7 +100,8 @@ def _describe(schedule: Schedule) -> str:
     is_overdue = schedule.times.after(aware(schedule.starts_after)) <= now
     overdue = "now (overdue), then " if is_overdue else ""
     following = next(upcoming(schedule, now))
-    return f"{schedule.workflow}, {schedule.in_words}; next run: {overdue}{following:%a %Y-%m-%d %H:%M:%S %Z}"
+    when = f"{overdue}{following:%a} {format_instant(following, following.tzinfo)}"
+    return f"{schedule.workflow}, {schedule.in_words}; next run: {when}"
 
 
 def _read_call(row: Any) -> Call:
@@ -156,8 +157,17 @@ def _read_times(row: Any) -> dict[str, Any]:
 
 
 def _read_cron(crontab: Any) -> str:
-    fields = (crontab.minute, crontab.hour, crontab.day_of_month, crontab.month_of_year, crontab.day_of_week)
-    minutes, hours, days, months, weekdays = (LONG_NAME.sub(r"\1", each.replace(" ", "")) for each in fields)
+    celery = import_module("celery.schedules")
+    texts = {name: getattr(crontab, name).replace(" ", "") for name in CELERY_FIELDS}
+    try:
+        fields = list_celery_fields(celery.crontab(**texts))
+    except celery.ParseException as error:
+        raise InvalidOption(f"Celery can't read its crontab: {error}") from None
+    # A field such as `*/2` stays as it is. If one of the days begins with `*`, cron requires both to match.
+    minutes, hours, days, months, weekdays = (
+        text if re.fullmatch(r"\*/\d+", text) else field
+        for text, field in zip(texts.values(), fields, strict=True)
+    )
     if not days.startswith("*") and not weekdays.startswith("*"):
         raise InvalidOption(
             "it sets both a day of the month and a weekday; Celery requires both to match, cron only one"

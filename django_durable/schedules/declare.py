@@ -11,7 +11,9 @@ from typing import Any, Protocol, TypeVar
 from django.utils.timezone import get_default_timezone_name
 
 from django_durable.core.cron import LONGEST_NAME, build_times
+from django_durable.core.cron_lines import read_cron
 from django_durable.core.header_keys import OCCURRENCE_HEADER
+from django_durable.core.instants import time_zone
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_optional_duration
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
@@ -121,9 +123,9 @@ def schedule(
                 name=source.name if name is None else name,
                 target=starts,
                 source=source,
-                cron=cron,
+                cron=None if cron is None else read_cron(cron),
                 every=check_optional_duration("every", every),
-                timezone=get_default_timezone_name() if timezone is None else timezone,
+                timezone=time_zone(get_default_timezone_name() if timezone is None else timezone).key,
                 call=call,
                 catch_up=catch_up,
                 jitter=check_optional_duration("jitter", jitter),

@@ -17,7 +17,7 @@ from django_durable.conf import settings
 from django_durable.core.adapters import adapters
 from django_durable.core.durations import in_seconds, read
 from django_durable.core.prefork import Prefork
-from django_durable.core.validators import check_identifier
+from django_durable.core.validators import check_boolean, check_identifier, read_queue_names
 from django_durable.database import routing
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
@@ -75,9 +75,10 @@ def pin_to_core(number: int) -> None:
 def _parse_number(text: str, minimum: float = 1, convert: Callable[[str], float] = int) -> float:
     try:
         value = convert(text)
+    except InvalidOption as error:
+        raise ArgumentTypeError(str(error)) from None
     except ValueError:
-        kind = "an integer" if convert is int else "a number of seconds or a duration such as 2m"
-        raise ArgumentTypeError(f"expected {kind}, got {quoted(text)}") from None
+        raise ArgumentTypeError(f"expected an integer, got {quoted(text)}") from None
     if not minimum <= value <= LARGEST_NUMBER:
         bound = f"at most {LARGEST_NUMBER}" if value > LARGEST_NUMBER else f"at least {minimum:g}"
         raise ArgumentTypeError(f"must be {bound}, got {quoted(text)}")
@@ -111,9 +112,16 @@ def _parse_path(text: str) -> Path:
     return path.absolute()  # A task may change the working directory.
 
 
-def _parse_name(text: str, kind: str = "queue name") -> str:
+def _parse_names(text: str) -> list[str]:
     try:
-        return check_identifier(kind, text)
+        return read_queue_names(text, settings().queues if "," in text else ())
+    except InvalidIdentifier as error:
+        raise ArgumentTypeError(str(error)) from error
+
+
+def _parse_worker_id(text: str) -> str:
+    try:
+        return check_identifier("worker id", text)
     except InvalidIdentifier as error:
         raise ArgumentTypeError(str(error)) from error
 
@@ -121,10 +129,10 @@ def _parse_name(text: str, kind: str = "queue name") -> str:
 UNSET = {"default": None}  # for options whose default depends on the project
 FLAG = {"action": "store_true"}
 COUNT = {"type": _parse_number, "metavar": "N"}
-QUEUE = {"action": "append", "type": _parse_name, "default": [], "metavar": "NAME"}
+QUEUE = {"action": "extend", "type": _parse_names, "default": [], "metavar": "NAME"}
 TIMEOUT = {"type": partial(_parse_number, minimum=0, convert=_parse_seconds), "metavar": "S"}
 INTERVAL = {"type": partial(_parse_number, minimum=0.01, convert=_parse_seconds), "metavar": "S"}
-WORKER_ID = {"type": partial(_parse_name, kind="worker id"), "metavar": "ID"}
+WORKER_ID = {"type": _parse_worker_id, "metavar": "ID"}
 CORE = {"type": _parse_core, "metavar": "N"}
 MEGABYTES = {"type": _parse_megabytes, "metavar": "MB"}
 PATH = {"type": _parse_path, "metavar": "PATH"}
@@ -132,8 +140,8 @@ PATH = {"type": _parse_path, "metavar": "PATH"}
 # The options of run_queues by group, each with its help text and its arguments for add_argument().
 GROUPS: dict[str, dict[str, tuple[str, Mapping[str, Any]]]] = {
     "what to run": {
-        "queues": ("Serve only this queue. Can be repeated.", QUEUE),
-        "exclude": ("Do not serve this queue. Can be repeated.", QUEUE),
+        "queues": ("Serve only these queues. Repeat it, or use commas.", QUEUE),
+        "exclude": ("Do not serve these queues. Repeat it, or use commas.", QUEUE),
         "database": ("The database whose queues to serve.", {"metavar": "ALIAS"}),
         "slots": (f"How many sync runs each process executes at once (default: {SLOTS}).", COUNT | UNSET),
         "async_slots": ("How many async runs each process executes at once (default: %(default)s).", COUNT),
@@ -180,8 +188,9 @@ def add_arguments(parser: ArgumentParser) -> None:
 
 def build_options(given: Mapping[str, Any], prefork: Prefork | None = None) -> WorkerOptions:
     """Build a worker's options from its parsed command-line arguments, with defaults from the settings."""
-    queues = tuple(dict.fromkeys(given["queues"]))
-    exclude = tuple(dict.fromkeys(given["exclude"]))
+    # argparse doesn't see the keywords of call_command().
+    queues = tuple(read_queue_names(given["queues"], settings().queues))
+    exclude = tuple(read_queue_names(given["exclude"], settings().queues))
     if queues and set(queues) <= set(exclude):
         raise ImproperlyConfigured(f"--exclude removes every queue that --queue names: {', '.join(queues)}")
     values = {field.name: given[field.name] for field in fields(WorkerOptions) if field.name in OPTIONS}
@@ -250,7 +259,7 @@ def _format_arguments(values: Mapping[str, Any]) -> list[str]:
     for name, given in values.items():
         value = in_seconds(given)
         if OPTIONS.get(name) is FLAG or name == "reload":
-            if value:
+            if value is not None and check_boolean(name, value):
                 arguments.append(_get_flag(name))
         elif isinstance(value, Iterable) and not isinstance(value, str):
             arguments += [f"{_get_flag(name)}={each}" for each in value]

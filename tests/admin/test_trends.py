@@ -139,7 +139,7 @@ def test_the_work_of_a_short_task_that_starts_with_a_step_is_an_estimate():
 @pytest.mark.parametrize("by", ["keep", "retention"])
 def test_failures_that_outlive_the_successes_do_not_pass_for_all_runs(settings, by):
     workflow(name="shop.job", keep=timedelta(hours=1) if by == "keep" else None)(lambda: None)
-    settings.DURABLE = {"RETENTION": {"SUCCESS": HOUR} if by == "retention" else {}}
+    settings.DURABLE = {"RETENTION": {"SUCCESS": timedelta(hours=1)} if by == "retention" else {}}
     headers = {"keep": HOUR} if by == "keep" else {}
     finished(headers=headers)
     for hours in (2, 30):

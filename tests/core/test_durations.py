@@ -8,7 +8,15 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from django_durable.core.durations import LONGEST_DURATION, UNITS, in_whole_units, in_words, read
+from django_durable.core.durations import (
+    LONGEST_DURATION,
+    UNITS,
+    in_brief,
+    in_whole_units,
+    in_words,
+    read,
+    read_age,
+)
 from django_durable.exceptions import InvalidOption
 
 
@@ -25,6 +33,11 @@ from django_durable.exceptions import InvalidOption
         ("2d 1h", timedelta(days=2, hours=1)),
         ("1w", timedelta(days=7)),
         ("2 hours 5 mins", timedelta(minutes=125)),
+        ("1 hour and 30 minutes", timedelta(minutes=90)),
+        ("1 day, 2 hours", timedelta(hours=26)),
+        ("1 day, 2:00:00", timedelta(hours=26)),
+        ("01:30:00", timedelta(minutes=90)),
+        ("PT1H30M", timedelta(minutes=90)),
         ("30 Days", timedelta(days=30)),
         ("0", timedelta(0)),
         ("604800000ms", timedelta(days=7)),
@@ -143,3 +156,31 @@ def test_the_parts_of_a_duration_are_added_without_rounding(parts):
             read(text)
     else:
         assert read(text) == timedelta(microseconds=microseconds)
+
+
+@pytest.mark.parametrize(
+    ("reader", "text", "readings"),
+    [
+        (read, "1M", "1min .* 30d"),
+        (read, "2d 1 M", "1min .* 30d"),
+        (read, "10:15", "10h15m or 10m15s"),
+        (read_age, "6m", "6min .* 180d"),
+        (read_age, "30", "30d .* 30s"),
+        (read_age, "0", "0d .* 0s"),
+    ],
+)
+def test_an_ambiguous_duration_is_refused_with_its_readings(reader, text, readings):
+    with pytest.raises(InvalidOption, match=readings):
+        reader(text)
+
+
+def test_minutes_can_select_what_to_delete_if_they_cannot_be_months():
+    assert read_age("90min") == read_age("1h30m") == read_age("89m60s") == timedelta(minutes=90)
+
+
+@given(st.timedeltas(min_value=timedelta(0), max_value=LONGEST_DURATION))
+def test_every_printed_duration_is_an_age_that_is_printed_alike(length):
+    assert read_age(in_words(length)) == read_age(str(length)) == length
+    for most in (1, 2, None):
+        assert in_whole_units(read_age(text := in_whole_units(length, most)), most) == text
+    assert abs(read_age(in_brief(length)) - length) <= max(length / 24, timedelta(seconds=1))

@@ -2,13 +2,25 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
+from enum import Enum
 from io import StringIO
+from typing import TYPE_CHECKING, Literal
+from uuid import UUID
 
 import pytest
-from django.core.management import call_command
+from django.contrib.auth.models import Group
+from django.core.management import CommandError, call_command
 
 from django_durable import workflow
 from django_durable.testing import enqueued
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from django.contrib.auth.models import Permission
 
 pytestmark = pytest.mark.django_db
 
@@ -23,7 +35,6 @@ pytestmark = pytest.mark.django_db
         ('text="quoted"', "quoted", False),
         ("optional=12E3", "12E3", False),
         ("optional=null", None, False),
-        ("optional=None", "None", True),
         ('texts=["a"]', ["a"], False),
         ("other=7", 7, False),
         ("other=1.5", 1.5, False),
@@ -45,3 +56,99 @@ def test_durable_enqueue_parses_arguments_by_type_annotation_and_warns_about_amb
     call_command("durable_enqueue", "release", argument, stdout=StringIO(), stderr=errors)
     assert enqueued(release)[0].kwargs == {argument.partition("=")[0]: value}
     assert bool(errors.getvalue()) == warns
+
+
+class Size(Enum):
+    SMALL = "s"
+
+
+@dataclass
+class Line:
+    price: Decimal
+
+
+def typed(
+    count: int = 0,
+    share: float = 0,
+    is_dry: bool = False,
+    price: Decimal | None = None,
+    note: str | None = None,
+    key: int | str = 0,
+    day: date | None = None,
+    at: datetime | None = None,
+    age: timedelta | None = None,
+    token: UUID | None = None,
+    size: Size = Size.SMALL,
+    mode: Literal["fast", 2] = 2,
+    days: tuple[date, ...] = (),
+    lines: dict[int, Line] | None = None,
+    group: Group | None = None,
+    groups: list[Group] | None = None,
+    permission: Permission | None = None,
+    path: Path | None = None,
+): ...
+
+
+def enqueue(*arguments):
+    declared = workflow(name="typed")(typed)
+    call_command("durable_enqueue", "typed", *arguments, stdout=StringIO())
+    (value,) = enqueued(declared)[-1].kwargs.values()
+    return value
+
+
+@pytest.mark.parametrize(
+    ("argument", "value"),
+    [
+        ("count=007", 7),
+        ("share=2", 2.0),
+        ("is_dry=False", False),
+        ("is_dry=0", False),
+        ("is_dry=yes", True),
+        ("price=0.10000000000000000001", Decimal("0.10000000000000000001")),
+        ("price=None", None),
+        ("key=7", 7),
+        ("key=01067", "01067"),
+        ("day=2027-03-01", date(2027, 3, 1)),
+        ("at=2027-03-01 09:30:00 UTC", datetime(2027, 3, 1, 9, 30, tzinfo=UTC)),
+        ("age=1h30m", timedelta(minutes=90)),
+        (f"token={UUID(int=7)}", UUID(int=7)),
+        ("size=s", Size.SMALL),
+        ("size=SMALL", Size.SMALL),
+        ("mode=2", 2),
+        ('days=["2027-03-01"]', (date(2027, 3, 1),)),
+        ('lines={"1": {"price": "9.90"}}', {1: Line(Decimal("9.90"))}),
+        ('{"day": "2027-03-01"}', date(2027, 3, 1)),
+    ],
+)
+def test_a_value_is_converted_to_the_type_of_its_parameter(argument, value):
+    found = enqueue(argument)
+    assert (found, type(found)) == (value, type(value))
+
+
+@pytest.mark.parametrize("argument", ["group={}", "group=auth.group:{}", '{{"group": {}}}'])
+def test_a_model_instance_is_given_by_its_key(argument):
+    group = Group.objects.create(name="ops")
+    assert enqueue(argument.format(group.pk)) == group
+
+
+def test_a_model_that_is_imported_only_for_type_checkers_is_found():
+    from django.contrib.auth.models import Permission
+
+    permission = Permission.objects.first()
+    assert enqueue(f"permission={permission.pk}") == permission
+
+
+@pytest.mark.parametrize(
+    "argument",
+    [
+        *("count=seven", "count=1.5", "count=true", "count=null", "share=nan", "is_dry=maybe", "price=1,50"),
+        *("note=None", "day=01/02/2027", "at=2h", "age=30", "size=large", "mode=slow", "days=2027-03-01"),
+        *('lines={"1": {"cost": 1}}', "group=0", "group=ops", "group=auth.user:1", "groups=[0]", "path=a"),
+        *("group=@archive/auth.group:1", '{"count": "seven"}'),
+    ],
+)
+def test_a_value_that_does_not_fit_its_parameter_is_refused(argument):
+    Group.objects.create(pk=1, name="ops")
+    with pytest.raises(CommandError, match=r"^argument \w+: "):
+        enqueue(argument)
+    assert not enqueued()

@@ -136,7 +136,7 @@ def test_durable_prune_deletes_old_runs_immediately(add):
     assert "1 succeeded" in command("durable_prune", "--older-than", "7d", "--dry-run")
     assert WorkflowStatus.objects.count() == 2
     assert command("durable_prune", "--older-than", "7d").splitlines()[-1].split() == ["1", "deleted"]
-    assert command("durable_prune", "--older-than", "0", "--status", "failed").split()[-2:] == [
+    assert command("durable_prune", "--older-than", "0s", "--status", "failed").split()[-2:] == [
         "0",
         "deleted",
     ]
@@ -301,13 +301,13 @@ def test_durable_prune_rejects_an_ambiguous_age(shell):
 def test_a_command_that_deletes_rejects_an_age_without_a_unit(db, line, number):
     hour_ago = timezone.now() - timedelta(hours=1)
     altered(run_in(), created_at=hour_ago, completed_at=hour_ago)
-    with pytest.raises(CommandError, match="needs a unit"):
+    with pytest.raises(CommandError, match="d for days"):
         command(*line.split(), number)
     assert WorkflowStatus.objects.exists()
 
 
 def test_durable_prune_rejects_a_number_from_call_command(db):
-    with pytest.raises(CommandError, match="needs a unit"):
+    with pytest.raises(CommandError, match="d for days"):
         call_command("durable_prune", older_than=3)
 
 

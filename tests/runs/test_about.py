@@ -224,12 +224,14 @@ def test_tasks_can_be_linked_to_instances(order, customer, drain, settings, monk
 
 
 def test_enqueue_by_name_applies_the_about_and_keep_options_of_a_known_workflow(order, customer):
-    @workflow(about="order", keep=3600)
+    @workflow(about="order", keep=timedelta(hours=1))
     def fulfil(order):
         pass
 
     plain = enqueue_by_name(fulfil.name, order)
-    changed = enqueue_by_name(fulfil.name, order=order, options=Options(about=customer, keep=60))
+    changed = enqueue_by_name(
+        fulfil.name, order=order, options=Options(about=customer, keep=timedelta(minutes=1))
+    )
     assert [read_keep(run.record.headers).seconds for run in (plain, changed)] == [3600, 60]
     assert (ids(order.runs), ids(customer.runs)) == ({plain.id, changed.id}, {changed.id})
 

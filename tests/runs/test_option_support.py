@@ -13,6 +13,7 @@ from django.core.management import call_command
 from django.db import connection
 
 from django_durable import enqueue_by_name, schedules, workflow
+from django_durable.core.durations import in_seconds
 from django_durable.core.options import DECLARATIONS, NAMES, CreatedVia, Storage, list_options
 from django_durable.exceptions import InvalidOption, InvalidSchedule
 from django_durable.models import Queue, WorkflowStatus
@@ -41,7 +42,7 @@ SAMPLES = {
     "on_conflict": "reject",
     "on_duplicate": "follow",
     "ordered": True,
-    "keep": 3600,
+    "keep": timedelta(hours=1),
     "about": "auth.group:7",
 }
 REQUIRES = {"on_duplicate": {"deduplication_id": "once"}, "ordered": {"limit_key": "stripe"}}
@@ -128,7 +129,7 @@ def is_carried(name, way, client):
         case Storage.COLUMN:
             return getattr(run, name) == SAMPLES[name]
         case Storage.HEADER:
-            return run.headers.get(name) == SAMPLES[name]
+            return run.headers.get(name) == in_seconds(SAMPLES[name])
         case Storage.DERIVED:
             return DERIVED[name](run)
     return way not in ("FORK", "AGAIN")  # It was accepted, and there is nothing to store or to copy.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import timedelta
 from io import StringIO
 
 import pytest
@@ -308,7 +309,7 @@ def test_control_functions_join_the_callers_transaction_if_autocommit_is_off(set
 
 
 def test_run_again_in_the_admin_copies_the_retention_period_of_the_original_run(admin_client):
-    run = echo.using(keep=3600).enqueue(1)
+    run = echo.using(keep=timedelta(hours=1)).enqueue(1)
     drain()
     run_again(admin_client, run)
     assert [each.headers["keep"] for each in WorkflowStatus.objects.all()] == [3600, 3600]

@@ -9,7 +9,8 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from django_durable.core.cron import Cron, Every, between, build_times, latest, time_zone
+from django_durable.core.cron import Cron, Every, between, build_times, latest
+from django_durable.core.instants import time_zone
 from django_durable.exceptions import InvalidOption
 from tests.support.sizes import size
 

@@ -93,7 +93,13 @@ def test_many_calls_take_few_statements_and_give_their_results_in_order(
     "options",
     [
         {},
-        {"queue_name": "new", "priority": 7, "max_attempts": 3, "keep": 3600, "at_most_once": True},
+        {
+            "queue_name": "new",
+            "priority": 7,
+            "max_attempts": 3,
+            "keep": timedelta(hours=1),
+            "at_most_once": True,
+        },
         {"limit_key": "value:{value}", "partition_key": "eu", "ordered": True},
         {"about": "group"},
         {"unique": True},

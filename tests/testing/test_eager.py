@@ -159,7 +159,7 @@ def test_the_eager_context_manager_overrides_the_settings(settings, fails):
 
 
 def test_the_deployment_checks_warn_about_eager_mode(settings):
-    settings.DURABLE = {"EAGER": True, "RETENTION": {"SUCCESS": 60}}
+    settings.DURABLE = {"EAGER": True, "RETENTION": {"SUCCESS": timedelta(minutes=1)}}
     assert [each.id for each in run_checks(tags=["durable"], include_deployment_checks=True)] == [
         "durable.W008"
     ]

@@ -9,7 +9,7 @@ import signal
 import sys
 import threading
 import time
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -59,7 +59,7 @@ def test_a_burst_worker_ends_when_there_are_no_runs():
 
 @pytest.mark.slow
 def test_a_burst_worker_finishes_its_pruning(settings):
-    settings.DURABLE = {"RETENTION": {"SUCCESS": 3600}}
+    settings.DURABLE = {"RETENTION": {"SUCCESS": timedelta(hours=1)}}
     long_ago = datetime(2020, 1, 1, tzinfo=UTC)
     WorkflowStatus.objects.bulk_create(WorkflowFactory.build_batch(8000, completed_at=long_ago))
     burst()

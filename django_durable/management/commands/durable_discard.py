@@ -11,6 +11,7 @@ from django.db.models import QuerySet
 from django.db.models.functions import Now
 
 from django_durable.core.header_keys import BACKFILL_HEADER
+from django_durable.core.instants import format_instant
 from django_durable.core.states import ACTIVE, PARKED
 from django_durable.database import routing, statements
 from django_durable.exceptions import WorkflowCancelled
@@ -18,7 +19,6 @@ from django_durable.management.base import DurableCommand, add_database_option, 
 from django_durable.management.output import pluralize
 from django_durable.models import Executor, Schedule, WorkflowStatus
 from django_durable.payloads.errors import describe
-from django_durable.runs.reasons.causes import format_time
 from django_durable.schedules.sync import sync
 from django_durable.worker.maintenance.retention import find_references
 from django_durable.worker.maintenance.timers import BATCH
@@ -69,7 +69,7 @@ def _check_no_workers(aliases: list[str]) -> None:
     for alias in aliases:
         if worker := Executor.objects.using(alias).alive().order_by("lease_expires_at").last():
             database = _describe_database(alias)
-            time = format_time(worker.lease_expires_at)
+            time = format_instant(worker.lease_expires_at)
             raise CommandError(WORKER_IS_ALIVE.format(worker=worker, database=database, time=time))
 
 

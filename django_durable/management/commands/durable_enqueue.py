@@ -6,7 +6,6 @@ import json
 import re
 from collections.abc import Callable
 from datetime import timedelta
-from inspect import formatannotation
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
@@ -16,13 +15,15 @@ from django.utils.module_loading import import_string
 from django_durable import control
 from django_durable.core.states import Status
 from django_durable.decorators import Enqueuer
+from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import escape_controls_in_json
 from django_durable.inspection.payloads import Payload
 from django_durable.management.arguments import parse_duration, parse_value
 from django_durable.management.base import DurableCommand
 from django_durable.management.details import format_cancel_reason, format_failure
+from django_durable.management.values import convert, convert_text, find_annotation
 from django_durable.payloads.redaction import redacts
-from django_durable.registry import get_signature, workflows
+from django_durable.registry import workflows
 from django_durable.runs.tasks import find_task
 from django_durable.workflows.calls.handle import Handle
 
@@ -40,7 +41,7 @@ class Command(DurableCommand):
             nargs="*",
             default=[],
             metavar="ARGUMENT",
-            help="NAME=VALUE, or one JSON object; a value is read as JSON, unless its parameter is a str",
+            help="NAME=VALUE, or one JSON object; each value is converted to the type of its parameter",
         )
         parser.add_argument("--queue", help="queue to use instead of the declared one")
         parser.add_argument("--priority", type=int, help="higher priorities start first")
@@ -81,21 +82,26 @@ class Command(DurableCommand):
 
     def _parse_arguments(self, texts: list[str], function: Callable[..., Any]) -> dict[str, Any]:
         if len(texts) == 1 and isinstance(whole := parse_value(texts[0]), dict):
-            return whole
+            return {name: _convert(convert, value, function, name) for name, value in whole.items()}
         named = {}
         for argument in texts:
             name, equals, text = argument.partition("=")
             if not (equals and name.isidentifier()):
                 raise CommandError(f"expected NAME=VALUE or a single JSON object, got {argument!r}")
-            value, types = parse_value(text), _list_annotated_types(function, name)
-            is_optional = "None" in types
-            if types - {"None"} == {"str"} and not (is_optional and text == "None"):
-                if not (isinstance(value, str) or (value is None and is_optional)):
-                    value = text
-            elif surprise := _find_surprise(name, text, value):
+            if name in named:
+                raise CommandError(f"{name} is given twice")
+            named[name] = _convert(convert_text, text, function, name)
+            is_untyped = find_annotation(function, name) is Any
+            if is_untyped and (surprise := _find_surprise(name, text, named[name])):
                 self.stderr.write(f"{argument} {surprise}", self.style.WARNING)
-            named[name] = value
         return named
+
+
+def _convert(to_type: Callable[[Any, Any], Any], given: Any, function: Callable[..., Any], name: str) -> Any:
+    try:
+        return to_type(given, find_annotation(function, name))
+    except InvalidOption as error:
+        raise CommandError(f"argument {name}: {error}") from None
 
 
 def _wait_for_result(run: Handle, wait: timedelta | bool) -> Any:
@@ -130,18 +136,8 @@ def _prepare_task(path: str, given: dict[str, Any]) -> Any:
     return import_string(path).using(**options)
 
 
-def _list_annotated_types(function: Callable[..., Any], name: str) -> set[str]:
-    """Return the type names in a parameter's annotation, such as {"int", "None"} for `int | None`."""
-    parameter = get_signature(function).parameters.get(name)
-    if parameter is None or parameter.annotation is parameter.empty:
-        return set()
-    annotation = parameter.annotation
-    text = annotation if isinstance(annotation, str) else formatannotation(annotation)
-    return set(re.findall(r"\w+", text.replace("Optional", "None"))) - {"typing", "Union"}
-
-
 def _find_surprise(name: str, text: str, value: Any) -> str | None:
-    """Return a warning if a command-line value is probably a mistake, such as `True` for JSON's `true`."""
+    """Return a warning if a value without a type is probably a mistake, such as `True` for JSON's `true`."""
     if text in PYTHON_CONSTANTS:
         return f"passes the string {text!r}; did you mean {name}={PYTHON_CONSTANTS[text]}?"
     if value == text and text.lstrip().startswith(("[", "{", '"')):

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from argparse import ArgumentTypeError
 from datetime import timedelta
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
 
 from django_durable.conf import settings
-from django_durable.core.durations import in_words
+from django_durable.core.durations import in_words, read_age
 from django_durable.core.states import FINAL, LABELS, Status
-from django_durable.management.arguments import parse_age, parse_statuses
+from django_durable.exceptions import InvalidOption
+from django_durable.management.arguments import parse_statuses
 from django_durable.management.base import DurableCommand, add_database_option, add_noinput_option
 from django_durable.management.output import ProgressBar, pluralize
 from django_durable.worker.maintenance.retention import Pruner
@@ -72,6 +72,6 @@ class Command(DurableCommand):
 def _read_age(given: object) -> timedelta:
     """Parse --older-than. argparse can't do that, since it doesn't see the options of `call_command()`."""
     try:
-        return given if isinstance(given, timedelta) else parse_age(str(given))
-    except ArgumentTypeError as error:
+        return given if isinstance(given, timedelta) else read_age(str(given))
+    except InvalidOption as error:
         raise CommandError(f"argument --older-than: {error}") from None

@@ -11,15 +11,17 @@ from django.utils import timezone
 
 from django_durable import control
 from django_durable.core.states import LABELS, Status
+from django_durable.core.validators import read_queue_names
 from django_durable.database.statements import ClockTimestamp
 from django_durable.inspection.filters import HEAVY, Filters, build_queryset
 from django_durable.inspection.history import REPORTED_PROGRESS
+from django_durable.inspection.names import list_queue_names
 from django_durable.management.arguments import (
     SelectedRuns,
     add_filters,
+    check_names,
     filter_runs,
     format_age,
-    reject_misspelt_names,
 )
 from django_durable.management.base import (
     DurableCommand,
@@ -73,7 +75,7 @@ class Command(DurableCommand):
         for name, (_, text) in VERBS.items():
             verb = verbs.add_parser(name, help=text)
             verb.add_argument("ids", nargs="*", metavar="ID")
-            add_filters(verb)
+            add_filters(verb, deletes=name == "delete")
             verb.add_argument("--dry-run", action="store_true", help="count the runs without changing them")
             add_noinput_option(verb)
         cancel, fork = verbs.choices["cancel"], verbs.choices["fork"]
@@ -93,6 +95,11 @@ class Command(DurableCommand):
         add_database_option(*verbs.choices.values())
 
     def work(self, using: str, options: dict[str, Any]) -> None:
+        if options["verb"] in ("list", *VERBS):
+            if options["queue"]:
+                options["queue"] = read_queue_names(options["queue"], list_queue_names(using))
+            for warning in check_names(options, using):
+                self.stderr.write(warning, self.style.WARNING)
         if options["verb"] in VERBS:
             self._change(using, options)
         else:
@@ -102,8 +109,6 @@ class Command(DurableCommand):
         limit = Filters(limit=options["limit"]).limit  # This validates the number.
         rows = filter_runs(options, using).defer(*HEAVY).annotate(cause=ErrorCause("error"))
         runs = list(rows.order_by("-created_at", "-id")[:limit])
-        if not runs:
-            reject_misspelt_names(options, using)
         if options["format"] == "json":
             self.stdout.write(json.dumps([summarize_run(run) for run in runs]))
         elif runs:
@@ -135,8 +140,6 @@ class Command(DurableCommand):
         done = VERBS[verb][0]
         chosen = SelectedRuns(verb, options, using)
         count = chosen.count
-        if not count:
-            reject_misspelt_names(options, using)
         paused = Queue.objects.using(using).filter(paused_at__isnull=False).values_list("pk", flat=True)
         may_mean_queue = verb == "resume" and options["queue"] and set(paused) & set(options["queue"])
         if may_mean_queue:

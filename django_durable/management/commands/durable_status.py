@@ -13,10 +13,11 @@ from django.core.management.base import CommandParser
 from django.db.models import Count
 from django.utils.text import capfirst
 
+from django_durable.core.instants import format_instant
 from django_durable.core.states import STATUSES
 from django_durable.database.statements import aware
 from django_durable.health.survey import MAX_EXAMINED, OVERDUE, Problem, Survey
-from django_durable.management.arguments import format_age, format_instant, parse_duration
+from django_durable.management.arguments import format_age, parse_duration
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.details import format_queues, summarize_queues
 from django_durable.management.output import pluralize, printable, table

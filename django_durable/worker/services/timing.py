@@ -18,11 +18,13 @@ from typing import NamedTuple
 from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.cursors import COMMIT_MARGIN
 from django_durable.claims.rates import seconds_to_next_start
+from django_durable.conf import settings
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 from django_durable.database.notifications import FIRST_CALLED
 from django_durable.exceptions.messages import closest, did_you_mean
 from django_durable.models import Queue
 from django_durable.models.pause import extract_pauses, list_paused_names, select_pauses
+from django_durable.models.queue import DEFAULT_QUEUE
 from django_durable.planner.ordering import StoppedBy
 from django_durable.worker.services.base import FailureLog, Service
 from django_durable.worker.services.listener import Listener
@@ -152,13 +154,15 @@ class ServedQueues(Service):
         return name not in self.exclude and (not self.only or name in self.only)
 
     def _warn_about_missing(self, found: Collection[str]) -> None:
-        missing = set(self.only) - set(found) - set(self.exclude)
+        # A declared queue that is only excluded may be in another database.
+        excluded = set(self.exclude) - set(settings().queues) - {DEFAULT_QUEUE}
+        missing = (set(self.only) - set(self.exclude) | excluded) - set(found)
         for name in sorted(missing - self._missing):
             extra = {"event": "no_such_queue", "queue": name}
             ending = did_you_mean(closest(name, found)) or "."
-            logger.warning(
-                "Queue %r does not exist%s It will be served once it is created.", name, ending, extra=extra
-            )
+            fate = "excluded" if name in excluded else "served"
+            message = "Queue %r does not exist%s It will be %s once it is created."
+            logger.warning(message, name, ending, fate, extra=extra)
         self._missing = missing
 
     def _warn_about_slow_polls(self, rows: Iterable[Queue]) -> None:

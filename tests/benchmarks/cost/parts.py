@@ -8,6 +8,7 @@ import tempfile
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from datetime import timedelta
 from itertools import pairwise
 from pathlib import Path
 from statistics import mean, mode
@@ -199,7 +200,7 @@ def pruning(bench: Bench) -> None:
     add_history(bench)
     before = read_buffers()
     # A worker prunes when it starts. These periods apply to none of the runs.
-    retention = {"RETENTION": {"CANCELLED": DAY, "MAX_RECOVERY_ATTEMPTS_EXCEEDED": DAY}}
+    retention = {"RETENTION": dict.fromkeys(["cancelled", "quarantined"], timedelta(days=1))}
     if start_worker("--burst", settings=SETTINGS, BENCH_DURABLE=json.dumps(retention)).wait(120):
         raise RuntimeError("The worker failed.")
     bench.report.add(f"a pruning pass beside {KEPT:,} runs", read_buffers() - before, "buffers")

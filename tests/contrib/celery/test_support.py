@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+from datetime import timedelta
 from unittest import mock
 
 import pytest
@@ -193,7 +194,12 @@ def test_the_system_check_reports_a_custom_remote_command(register):
 
 @pytest.mark.parametrize(
     ("expires", "retention", "is_reported"),
-    [(None, {}, True), (0, {"failed": 3600}, True), (None, {"succeeded": 3600}, False), (60, {}, False)],
+    [
+        (None, {}, True),
+        (0, {"failed": timedelta(hours=1)}, True),
+        (None, {"succeeded": timedelta(hours=1)}, False),
+        (60, {}, False),
+    ],
 )
 def test_the_system_check_warns_if_task_arguments_are_kept_forever(
     new_app, settings, expires, retention, is_reported

@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import os
 from contextlib import contextmanager, nullcontext
+from datetime import timedelta
 
 from celery import Celery
 from django.contrib.auth.models import Group, User
@@ -248,7 +249,7 @@ def with_wait_first(undoable):
     plain_step(workflow_id())
 
 
-@workflow(name="kept run", keep=3600)
+@workflow(name="kept run", keep=timedelta(hours=1))
 def kept(undoable):
     prepare(undoable)
     plain_step(workflow_id())

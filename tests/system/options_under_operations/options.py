@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
+from datetime import timedelta
 from functools import partial
 from io import StringIO
 from typing import NamedTuple
@@ -288,7 +289,7 @@ def its_step_is_undone_once(case):
 # Finding it, and deleting it
 
 
-@promise(keep=DAY)
+@promise(keep=timedelta(days=1))
 def it_is_pruned_only_after_that_time(case):
     def is_kept_after(seconds):
         shift(seconds)

@@ -30,7 +30,7 @@ def ended(days, status=Status.SUCCESS):
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("options", [[], ["--no-maintenance"]], ids=["a worker", "one without maintenance"])
 def test_a_worker_deletes_runs_past_their_retention(settings, options):
-    settings.DURABLE = {"RETENTION": {"SUCCESS": 7 * DAY, "ERROR": None}}
+    settings.DURABLE = {"RETENTION": {"SUCCESS": timedelta(days=7), "ERROR": None}}
     old, young, failed = ended(8), ended(6), ended(90, Status.ERROR)
     run = echo.enqueue(1)
     call_command("run_queues", "--burst", *options)

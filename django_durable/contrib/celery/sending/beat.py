@@ -20,11 +20,11 @@ from django_durable import retrieve, schedule, step, workflow, workflow_id
 from django_durable.contrib.celery.executing import runs
 from django_durable.contrib.celery.messages import clamp_priority
 from django_durable.contrib.celery.project import get_app, has_transport
+from django_durable.contrib.integration import CELERY_FIELDS, list_celery_fields
 from django_durable.schedules import occurrence
 
 CLEANUP = "celery.backend_cleanup"
 LONGEST_NAME = 150  # bytes. Celery names an unnamed entry after its signature, which can be much longer.
-CRON_FIELDS = {"minute": 60, "hour": 24, "day_of_month": 31, "month_of_year": 12, "day_of_week": 7}
 SECOND_SCHEDULER = (
     "`run_queues` already starts the tasks of beat_schedule, so they would run twice. Stop `celery beat`, or "
     "set CELERY_BEAT_SCHEDULER to a scheduler of your own to leave all entries to it."
@@ -65,10 +65,7 @@ def get_times(entry: dict[str, Any]) -> dict[str, Any] | None:
         return {"every": when.run_every}
     if type(when) is not schedules.crontab:
         return None
-    fields = [
-        "*" if len(values := getattr(when, name)) == size else ",".join(map(str, sorted(values)))
-        for name, size in CRON_FIELDS.items()
-    ]
+    fields = list_celery_fields(when)
     if _has_both_days(when):
         fields[-1] = "*"
     return {"cron": " ".join(fields), "timezone": str(get_app().timezone)}
@@ -81,7 +78,7 @@ def _has_both_days(when: Any) -> bool:
     """
     days = ("day_of_month", "day_of_week")
     return isinstance(when, schedules.crontab) and all(
-        len(getattr(when, each)) < CRON_FIELDS[each] for each in days
+        len(getattr(when, each)) < CELERY_FIELDS[each] for each in days
     )
 
 

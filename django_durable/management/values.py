@@ -1,0 +1,182 @@
+"""Converts the arguments of `durable_enqueue` to the types with which their parameters are annotated."""
+
+from __future__ import annotations
+
+import inspect
+import math
+import typing
+from collections import Counter, abc
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import is_dataclass
+from datetime import date, datetime, time, timedelta
+from decimal import Decimal
+from enum import Enum
+from types import NoneType, SimpleNamespace, UnionType
+from typing import Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints, is_typeddict
+from uuid import UUID
+
+from django.apps import apps
+from django.conf import settings
+from django.core.exceptions import ValidationError
+from django.db import router
+from django.db.models import Model
+from django.utils import timezone
+from django.utils.dateparse import parse_time
+
+from django_durable.core.durations import ambiguous, read_age
+from django_durable.core.instants import read_date, read_datetime
+from django_durable.core.validators import FLAGS
+from django_durable.exceptions import InvalidOption
+from django_durable.exceptions.messages import quoted
+from django_durable.management.arguments import parse_value
+from django_durable.payloads.row_keys import build_row_keys, parse_row_key
+from django_durable.registry import get_signature
+
+
+def _read_datetime(text: str) -> datetime:
+    moment = read_datetime(text)
+    return moment if settings.USE_TZ else timezone.make_naive(moment)
+
+
+# Each of these takes a text, and raises ValueError or returns None if it is invalid.
+READERS: dict[Any, Callable[[str], Any]] = {
+    bool: lambda text: FLAGS.get(text.lower()),
+    int: int,
+    float: lambda text: float(text) if math.isfinite(float(text)) else None,
+    Decimal: lambda text: Decimal(text) if math.isfinite(float(text)) else None,
+    UUID: UUID,
+    date: read_date,
+    time: lambda text: parse_time(text) if ":" in text else None,
+    datetime: _read_datetime,
+    timedelta: read_age,
+}
+
+
+def find_annotation(function: Callable[..., Any], name: str) -> Any:
+    """Return the type of a keyword argument, or `Any` if it has none."""
+    parameters = get_signature(function).parameters
+    rest = next((each for each in parameters.values() if each.kind is each.VAR_KEYWORD), None)
+    parameter = parameters.get(name, rest)
+    if parameter is None or parameter.annotation is parameter.empty:
+        return Any
+    # A module may import the names in its annotations only for type checkers.
+    models = Counter(model.__name__ for model in apps.get_models())
+    names = {
+        **vars(typing),
+        **{kind.__name__: kind for kind in READERS},
+        **{model.__name__: model for model in apps.get_models() if models[model.__name__] == 1},
+        **getattr(inspect.unwrap(function), "__globals__", {}),
+    }
+    try:
+        return get_type_hints(SimpleNamespace(__annotations__={name: parameter.annotation}), names)[name]
+    except (AttributeError, NameError, SyntaxError, TypeError) as error:
+        raise InvalidOption(f"its annotation can't be evaluated ({error})") from None
+
+
+def convert_text(text: str, annotation: Any) -> Any:
+    """Convert what follows `NAME=` on the command line, or raise InvalidOption."""
+    value, kinds = parse_value(text), _list_alternatives(annotation)
+    if text == "None" and NoneType in kinds:
+        if str in kinds:
+            raise ambiguous(text, ["null for no value", "'\"None\"' for the text"])
+        return None
+    if str in kinds:
+        for kind in [] if isinstance(value, str) else [each for each in kinds if each is not str]:
+            with suppress(InvalidOption):
+                return convert(value, kind)
+        return value if isinstance(value, str) else text
+    # A number may have digits that a float would lose.
+    is_number = type(value) in (int, float) and type(value) not in kinds and Any not in kinds
+    return convert(text if is_number else value, annotation)
+
+
+def convert(value: Any, annotation: Any) -> Any:
+    """Convert a value from JSON to the annotated type, or raise InvalidOption."""
+    kinds = _list_alternatives(annotation)
+    if type(value) in kinds or Any in kinds:
+        return value
+    reasons = []
+    for kind in [each for each in kinds if each is not NoneType]:
+        try:
+            if (converted := _convert_to(kind, value)) is not None:
+                return converted
+        except InvalidOption as error:
+            reasons.append(str(error))
+        except (TypeError, ValueError, ValidationError) as error:
+            if isinstance(value, dict):  # The class has said which of its fields is wrong.
+                reasons.append(str(error))
+    expected = annotation.__name__ if isinstance(annotation, type) else inspect.formatannotation(annotation)
+    raise InvalidOption("; ".join(reasons) or f"{quoted(value)} can't be converted to {expected}")
+
+
+def _list_alternatives(annotation: Any) -> list[Any]:
+    """Return the members of a union, or a list of the one type. Aliases and new types are resolved."""
+    for attribute in ("__supertype__", "__value__"):
+        if hasattr(annotation, attribute):
+            return _list_alternatives(getattr(annotation, attribute))
+    if get_origin(annotation) in (Union, UnionType):
+        return [kind for each in get_args(annotation) for kind in _list_alternatives(each)]
+    return [Any if annotation is object or isinstance(annotation, TypeVar) else annotation]
+
+
+def _convert_to(annotation: Any, value: Any) -> Any:
+    """Return the value as an instance of one type, or None if it can't be one."""
+    kind, parts = get_origin(annotation) or annotation, get_args(annotation)
+    if kind is Literal:
+        return _choose(value, {str(getattr(each, "value", each)): each for each in parts})
+    if value is None or not isinstance(kind, type):
+        return None
+    if isinstance(value, list):
+        return _convert_list(kind, parts, value)
+    if isinstance(value, dict):
+        return _convert_dict(kind, parts, value)
+    if issubclass(kind, Enum):
+        return _choose(value, {**kind.__members__, **{str(each.value): each for each in kind}})
+    if issubclass(kind, Model):
+        return _fetch(kind, str(value))
+    if kind is str:
+        return str(value) if type(value) is int else None
+    return READERS[kind](str(value)) if kind in READERS else None
+
+
+def _choose(value: Any, choices: dict[str, Any]) -> Any:
+    if str(value) not in choices:
+        raise InvalidOption(f"{quoted(value)} is not one of {', '.join(choices)}")
+    return choices[str(value)]
+
+
+def _convert_list(kind: type, parts: tuple[Any, ...], values: list[Any]) -> Any:
+    if kind is tuple and parts and ... not in parts:
+        return tuple(convert(each, part) for each, part in zip(values, parts, strict=True))
+    for container in (list, tuple, set, frozenset):
+        if issubclass(container, kind):
+            return container(convert(each, parts[0] if parts else Any) for each in values)
+    return None
+
+
+def _convert_dict(kind: Any, parts: tuple[Any, ...], values: dict[str, Any]) -> Any:
+    if hasattr(kind, "model_validate"):  # pydantic
+        return kind.model_validate(values)
+    if is_typeddict(kind) or is_dataclass(kind):
+        try:
+            hints = get_type_hints(kind)
+        except NameError as error:
+            raise InvalidOption(f"the annotations of {kind.__name__} can't be evaluated ({error})") from None
+        return kind(**{name: convert(each, hints.get(name, Any)) for name, each in values.items()})
+    if kind in (dict, abc.Mapping, abc.MutableMapping):
+        of_keys, of_values = parts or (Any, Any)
+        return {convert(key, of_keys): convert(each, of_values) for key, each in values.items()}
+    return None
+
+
+def _fetch(kind: type[Model], text: str) -> Model:
+    """Return the row that has this primary key, or a key such as "shop.order:7"."""
+    model, pk = parse_row_key(text) or (kind, text)
+    if not issubclass(model, kind):
+        raise InvalidOption(f"{quoted(text)} is not a {kind._meta.label}")
+    row = model._base_manager.using(router.db_for_write(model)).filter(pk=pk).first()
+    # A key can also name another database or tenant, whose row this isn't.
+    if row is None or (pk != text and build_row_keys(text)[0] not in build_row_keys(row)):
+        raise InvalidOption(f"there is no {model._meta.label} {quoted(text)} here")
+    return row
