@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import cache, lru_cache, wraps
@@ -27,7 +26,7 @@ from django.utils.timezone import get_current_timezone, is_aware, localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable.core.durations import in_brief, in_whole_units, in_words, looks_like_duration, read
+from django_durable.core.durations import in_brief, in_whole_units, in_words, read
 from django_durable.core.states import FINAL, PARKED, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
@@ -197,18 +196,16 @@ def run_chip(run: WorkflowStatus, reasons: Sequence[Reason] = ()) -> SafeString:
 
 
 class LengthField(forms.DurationField):
-    """A duration field that accepts `1m` and `1h30m` as well as Django's formats."""
+    """A duration field that accepts the same text as the commands, such as `1h30m`."""
 
     def prepare_value(self, value: Any) -> Any:
         return in_words(value) if isinstance(value, timedelta) else value
 
     def to_python(self, value: Any) -> timedelta | None:
-        # Django would silently truncate a value in our own format to microseconds.
-        if not looks_like_duration(str(value)):
-            with suppress(ValidationError):
-                return super().to_python(value)
+        if value in self.empty_values:
+            return None
         try:
-            return read(str(value))
+            return value if isinstance(value, timedelta) else read(str(value))
         except InvalidOption as fault:
             raise ValidationError(f"{capfirst(str(fault))}.") from None
 

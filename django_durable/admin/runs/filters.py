@@ -11,12 +11,13 @@ from typing import Any, NamedTuple
 from django.db.models import Q, QuerySet
 from django.http import HttpRequest
 from django.utils.dateparse import parse_datetime
-from django.utils.timezone import get_current_timezone, is_aware
+from django.utils.timezone import is_aware
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import may
 from django_durable.admin.display import LABELS, WORDS
+from django_durable.core.instants import read_instant
 from django_durable.core.options import EARLIEST, LATEST
 from django_durable.core.states import (
     ACTIVE,
@@ -308,13 +309,11 @@ def _within(argument: str, words: Any) -> Filter:
 
 
 def instant(text: str, *, assume_local: bool = False) -> datetime | None:
-    """Parse a datetime from a URL. Return None if it is invalid, or naive without `assume_local`."""
+    """Parse an aware ISO datetime, or with `assume_local` any time that a user types. None if invalid."""
     try:
-        found = parse_datetime(text)
+        found = read_instant(text, deletes=True) if assume_local else parse_datetime(text)
     except ValueError:
         return None
-    if found is not None and assume_local and not is_aware(found):
-        found = found.replace(tzinfo=get_current_timezone())
     return found if found is not None and is_aware(found) and EARLIEST <= found <= LATEST else None
 
 
