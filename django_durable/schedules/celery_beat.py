@@ -161,8 +161,8 @@ def _read_cron(crontab: Any) -> str:
     texts = {name: getattr(crontab, name).replace(" ", "") for name in CELERY_FIELDS}
     try:
         fields = list_celery_fields(celery.crontab(**texts))
-    except celery.ParseException as error:
-        raise InvalidOption(f"Celery can't read its crontab: {error}") from None
+    except (celery.ParseException, ValueError) as error:
+        raise InvalidOption(f"its crontab cannot be read: {error}") from None
     # A field such as `*/2` stays as it is. If one of the days begins with `*`, cron requires both to match.
     minutes, hours, days, months, weekdays = (
         text if re.fullmatch(r"\*/\d+", text) else field

@@ -125,7 +125,7 @@ def schedule(
                 source=source,
                 cron=None if cron is None else read_cron(cron),
                 every=check_optional_duration("every", every),
-                timezone=time_zone(get_default_timezone_name() if timezone is None else timezone).key,
+                timezone=get_default_timezone_name() if timezone is None else time_zone(timezone).key,
                 call=call,
                 catch_up=catch_up,
                 jitter=check_optional_duration("jitter", jitter),

@@ -69,7 +69,7 @@ def test_an_imported_task_keeps_its_times_arguments_and_options(project, run):
         call = dict(args=dumps([date(2027, 1, 1)]), kwargs=dumps(dict(second=Decimal("1.10"))))
         add("typed", expire_seconds=0, **call)
         row = add("cron", **crontab(
-            minute="30", hour="9", day_of_week="monday, friday", month_of_year="march", timezone="Asia/Tokyo"
+            minute="30", hour="9", day_of_week="friday-mon, wed", month_of_year="march", timezone="Asia/Tokyo"
         ))
         call_command("durable_schedules", "import-beat", "--dry-run")
         assert (Schedule.objects.count(), PeriodicTask.objects.filter(enabled=True).count()) == (1, 4)
@@ -97,7 +97,7 @@ def test_an_imported_task_keeps_its_times_arguments_and_options(project, run):
     assert found["typed"] == "(datetime.date(2027, 1, 1), Decimal('1.10'))"
     assert found["rows"]["weekly"][:2] == ["slow", {"expires_in": 60}]
     assert found["rows"]["typed"][1] == {}
-    assert found["rows"]["cron"][2:] == ["30 9 * mar mon,fri", "Asia/Tokyo"]
+    assert found["rows"]["cron"][2:] == ["30 9 * 3 0,1,3,5,6", "Asia/Tokyo"]
 
 
 def test_import_beat_leaves_tasks_that_it_cannot_convert_enabled_in_beat_and_imports_the_rest(run):
@@ -117,7 +117,7 @@ def test_import_beat_leaves_tasks_that_it_cannot_convert_enabled_in_beat_and_imp
         add("start", start_time=now)
         add("end date", expires=now)
         add("both", **crontab(day_of_month="1", day_of_week="mon"))
-        add("cannot be read", **crontab(day_of_week="fri-mon"))
+        add("cannot be read", **crontab(day_of_week="fri-"))
         add("one second", interval=IntervalSchedule.objects.create(every=5, period="microseconds"))
         add("arguments", args="[1, 2, 3]")
         add("array", args='"ab"')
