@@ -24,7 +24,7 @@ from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_priority
 from django_durable.database import routing
 from django_durable.exceptions import InvalidOption
-from django_durable.exceptions.messages import quoted
+from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.inspection import dry_run
 from django_durable.inspection.dry_run import Replay
 from django_durable.inspection.filters import Counts, Filters, build_filters, count, find
@@ -372,7 +372,9 @@ def _get_queues(names: list[str]) -> list[QueueQuerySet]:
     rows = [Queue.objects.using(using).filter(pk__in=group) for using, group in groups.items()]
     missing = sorted(set(names).difference(*(each.values_list("pk", flat=True) for each in rows)))
     if missing:
-        raise Queue.DoesNotExist(f"there is no queue {', '.join(map(repr, missing))}; no queue was changed")
+        known = Queue.objects.for_queue(missing[0]).values_list("pk", flat=True)
+        shown, hint = ", ".join(map(repr, missing)), did_you_mean(closest(missing[0], known))
+        raise Queue.DoesNotExist(f"there is no queue {shown}; no queue was changed{hint}")
     return rows
 
 

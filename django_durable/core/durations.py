@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from contextlib import suppress
 from datetime import timedelta
 from fractions import Fraction
 from typing import Any
-
-from django.utils.dateparse import parse_duration
 
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
@@ -33,8 +30,9 @@ PART = re.compile(rf"{NUMBER}\s*([a-z]*)", re.ASCII)
 WITH_UNITS = re.compile(rf"(?:{NUMBER}\s*(?:{'|'.join(UNITS)})\s*)+", re.ASCII)
 BARE_NUMBER = re.compile(NUMBER, re.ASCII)
 SEPARATOR = re.compile(r"(?<=[a-z])(,? and |,)(?= ?\d)")
-# The formats of Django that have one meaning: ISO 8601, and hours with minutes and seconds.
-DJANGO_FORMAT = re.compile(r"PT?\d.*|(\d+ (days?,? )?)?\d+:\d\d:\d\d(\.\d{1,6})?", re.ASCII)
+# Django and Python print durations in these two formats.
+CLOCK = re.compile(r"(?:(\d+) (?:days?,? )?)?(\d+):(\d\d):(\d\d(?:\.\d+)?)", re.ASCII)
+ISO = re.compile(r"P(?=T?\d)(?:([\d.]+)D)?(?:T(?:([\d.]+)H)?(?:([\d.]+)M)?(?:([\d.]+)S)?)?", re.ASCII)
 MAX_DIGITS = 20  # on each side of the decimal point; no valid duration needs that many
 
 
@@ -46,15 +44,13 @@ def ambiguous(given: object, readings: Sequence[str]) -> InvalidOption:
 def read(text: str) -> timedelta:
     """Parse a duration to the microsecond, or raise InvalidOption. A bare number means seconds."""
     text = text.strip()
+    if parts := CLOCK.fullmatch(text) or ISO.fullmatch(text):
+        text = "{}d {}h {}min {}s".format(*parts.groups("0"))
     if has_units(text) or BARE_NUMBER.fullmatch(text):
         _refuse_months(text, "M")
         return _add_parts(text)
     if clock := re.fullmatch(r"(\d\d?):(\d\d)", text):
         raise ambiguous(text, [clock.expand(r"\1h\2m"), clock.expand(r"\1m\2s")])
-    with suppress(OverflowError, ValueError):
-        found = parse_duration(text) if DJANGO_FORMAT.fullmatch(text) else None
-        if found is not None and found <= LONGEST_DURATION:
-            return found
     raise InvalidOption(f"{quoted(text)} is not a duration; use a value such as 30s, 1m, 1h30m or 1d")
 
 

@@ -224,7 +224,7 @@ def find(filters: Filters, using: str) -> list[WorkflowStatus]:
     runs = build_queryset(filters, using).annotate(
         is_listed_as_interrupted=Value(bool(filters.was_interrupted))
     )
-    found = list(runs.defer(*HEAVY).order_by(*order)[filters.offset : end])
+    found: list[WorkflowStatus] = list(runs.defer(*HEAVY).order_by(*order)[filters.offset : end])
     if not found:
         _warn_about_typos(filters, using)
     return found
