@@ -117,7 +117,7 @@ def test_import_beat_leaves_tasks_that_it_cannot_convert_enabled_in_beat_and_imp
         add("start", start_time=now)
         add("end date", expires=now)
         add("both", **crontab(day_of_month="1", day_of_week="mon"))
-        add("cannot be read", **crontab(day_of_week="fri-"))
+        add("cannot be read", **crontab(day_of_week="someday"))
         add("one second", interval=IntervalSchedule.objects.create(every=5, period="microseconds"))
         add("arguments", args="[1, 2, 3]")
         add("array", args='"ab"')
