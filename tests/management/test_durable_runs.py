@@ -96,6 +96,22 @@ def test_an_undone_run_is_shown_with_its_undo_and_failure_handler_and_cannot_be_
     assert re.search("1 skipped: .*undo", command("retry", "--error", "ValueError"))
 
 
+def test_the_dry_run_of_a_cancel_names_the_failure_handlers_that_would_start():
+    @workflow(name="shop.decline")
+    def decline(run): ...
+
+    @workflow(on_failure=decline)
+    def buy(): ...
+
+    buy.enqueue_many([(), ()])
+    assert "2 runs will start their failure handlers" in command("cancel", "--status", "queued", "--dry-run")
+
+
+def test_a_retry_of_a_waiting_run_points_to_the_admin():
+    run = run_in(Status.WAITING, does=back_off)
+    assert "page in the admin" in command("retry", run.pk, "--dry-run")
+
+
 def test_durable_runs_show_names_a_step_that_is_retrying_and_ends_with_its_last_error():
     told = command("show", run_in(Status.WAITING, does=back_off).pk)
     assert re.search(r"1  call_carrier .* in progress, 1 failed attempt", told)

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Any, NamedTuple
+from typing import Any
 
 from django.db.models import Q, QuerySet
 from django.http import HttpRequest
@@ -35,7 +34,6 @@ from django_durable.core.states import (
 )
 from django_durable.database import statements
 from django_durable.inspection.filters import Filters, build_condition
-from django_durable.inspection.payloads import Payload
 from django_durable.inspection.search import (
     BROAD,
     INDEXED,
@@ -45,15 +43,13 @@ from django_durable.inspection.search import (
     parse_search,
     with_kind,
 )
-from django_durable.models import Event, Message, WorkflowStatus
-from django_durable.models.history import APPROVAL_EVENT
-from django_durable.payloads.redaction import redacted, redacts
+from django_durable.models import WorkflowStatus
+from django_durable.payloads.redaction import redacts
 from django_durable.payloads.row_keys import RowKey
 from django_durable.runs.reasons.causes import format_time
 
 # These filters read only one short column of each run, so they may scan more runs than a search does.
 CHEAP = frozenset({"queue", "name", "version", "level", "interrupted"})
-KEYS = {"id", "tool", "arguments"}
 
 STATUS_NAMES: dict[str, Any] = {
     **{status.value: word for status, word in WORDS.items()},
@@ -110,34 +106,6 @@ NOT_ENDED = (
 # The maximum number of ended runs to scan for a rare queue or workflow name. The scan takes 10 ms.
 MAX_SCANNED = 50_000
 MAX_SEARCHED = 5_000  # the same for text, which costs more per row
-
-
-class OpenApproval(NamedTuple):
-    """A tool call that is waiting for approval. A message on `topic` approves or denies it."""
-
-    topic: str
-    tool: str
-    arguments: str
-
-
-def calls_to_approve(run: WorkflowStatus, using: str) -> list[OpenApproval]:
-    """Return the run's tool calls that have not been approved or denied yet."""
-    events = Event.objects.using(using).filter(workflow_id=run.pk, key=APPROVAL_EVENT)
-    event = events.first() if run.status == Status.WAITING else None
-    calls = Payload.from_text(event.value, event.serialization).decode().parse() if event else None
-    if not isinstance(calls, list) or any(
-        not isinstance(call, dict) or call.keys() != KEYS for call in calls
-    ):
-        return []  # The project uses this event key for something else.
-    sent = Message.objects.using(using).filter(workflow_id=run.pk, consumed_step__isnull=True)
-    answered = set(sent.values_list("topic", flat=True))
-    approvals = []
-    for call in calls:
-        if (topic := f"{APPROVAL_EVENT} {call['id']}") not in answered:
-            arguments = redacted(call["arguments"], run.name, "output", APPROVAL_EVENT)
-            text = json.dumps(arguments, ensure_ascii=False) if arguments else ""
-            approvals.append(OpenApproval(topic, call["tool"], text))
-    return approvals
 
 
 @dataclass(frozen=True, slots=True)

@@ -37,10 +37,10 @@ from django_durable.models.fields import ErrorCause
 from django_durable.payloads.redaction import redacts
 from django_durable.runs import commands, refusals
 from django_durable.runs.bulk import BatchResult, apply_to_batch
+from django_durable.runs.consequences import describe_consequences, needs_question
 from django_durable.runs.reasons.causes import Reason, format_error_type
 from django_durable.runs.reasons.waiting import reasons_in_brief
 from django_durable.runs.refusals import Intent
-from django_durable.runs.tasks import TASKS_START_AGAIN
 from django_durable.workflows.calls.base import find_database
 
 COLUMNS = ("workflow", "status", "queue", "age", "error", "id")
@@ -56,6 +56,12 @@ VERBS = {
 ALL_VERBS = " | ".join(["list", "show", *VERBS, "export", "import"])
 # The options that each verb passes to its command.
 PARAMETERS = {"cancel": ("reason", "cascade"), "fork": ("from_step",), "rewind": ("to_step",)}
+# These verbs always ask. The others do if they have grave consequences.
+QUESTIONS = {
+    "accept": "Accept the arguments of {}?",
+    "delete": "Permanently delete {}, including the history?",
+}
+SEE_ADMIN = "To start a delayed run now, or to send a message to a waiting one, use its page in the admin."
 MAX_SUGGESTED = 5  # the number of runs that are named if the start of an id is ambiguous
 
 
@@ -145,22 +151,19 @@ class Command(DurableCommand):
         if may_mean_queue:
             hint = "This resumes runs, not the paused queue. For that, use `durable_queues resume`."
             self.stderr.write(hint, self.style.WARNING)
-        undone = f"{chosen.undone:,} of them would be undone, and could never be resumed"
+        if verb in ("resume", "retry") and chosen.refused.keys() & {Status.DELAYED, Status.WAITING}:
+            self.stderr.write(SEE_ADMIN, self.style.WARNING)
+        consequences = describe_consequences(chosen.consequences)
         if options["dry_run"]:
-            self.stdout.write(f"{count:,} would be {done}")
-            if chosen.undone:
-                self.stdout.write(undone)
+            self.stdout.write("\n".join([f"{count:,} would be {done}", *consequences]))
             if skipped := _describe_skipped(chosen, "would be skipped"):
                 self.stderr.write(skipped, self.style.WARNING)
             return
-        if count and verb == "delete":
-            self.confirm(f"Permanently delete {pluralize(count, 'run')}, including the history?", options)
-        elif count and verb == "accept":
-            self.confirm(f"{commands.ACCEPTING}\nAccept the arguments of {pluralize(count, 'run')}?", options)
-        elif chosen.undone:
-            self.confirm(f"Cancel {pluralize(count, 'run')}? {undone}.", options)
-        elif count and may_mean_queue:
-            self.confirm(f"{TASKS_START_AGAIN}\nResume {pluralize(count, 'run')}?", options)
+        if verb == "accept":
+            consequences.append(commands.ACCEPTING)
+        if count and (verb in QUESTIONS or may_mean_queue or needs_question(chosen.consequences)):
+            question = QUESTIONS.get(verb, f"{verb.capitalize()} {{}}?").format(pluralize(count, "run"))
+            self.confirm("\n".join([*consequences, question]), options)
         changed = failed = 0
         with ProgressBar(len(chosen.ids), self.stderr) as progress:
             for ids, alias in chosen.batches():
