@@ -26,7 +26,7 @@ from django.utils.timezone import get_current_timezone, is_aware, localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable.core.durations import in_brief, in_whole_units, in_words, read
+from django_durable.core.durations import LONGEST_DURATION, in_brief, in_whole_units, in_words, read
 from django_durable.core.states import FINAL, PARKED, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
@@ -196,7 +196,9 @@ def run_chip(run: WorkflowStatus, reasons: Sequence[Reason] = ()) -> SafeString:
 
 
 class LengthField(forms.DurationField):
-    """A duration field that accepts the same text as the commands, such as `1h30m`."""
+    """A field for a positive duration, such as `1m`, `1h30m`, `01:30:00` or `PT90M`."""
+
+    may_be_zero = False
 
     def prepare_value(self, value: Any) -> Any:
         return in_words(value) if isinstance(value, timedelta) else value
@@ -208,6 +210,16 @@ class LengthField(forms.DurationField):
             return value if isinstance(value, timedelta) else read(str(value))
         except InvalidOption as fault:
             raise ValidationError(f"{capfirst(str(fault))}.") from None
+
+    def validate(self, value: timedelta | None) -> None:
+        super().validate(value)
+        if value is None or (self.may_be_zero and not value):
+            return
+        if value <= timedelta():
+            raise ValidationError(_("Enter a duration that is longer than zero."))
+        if value > LONGEST_DURATION:
+            text = _("Enter a duration of at most %(days)s days.")
+            raise ValidationError(text, params={"days": LONGEST_DURATION.days})
 
 
 def with_dots_restored(view: Callable[..., Any]) -> Callable[..., Any]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any, NamedTuple, cast
 
 from django import forms
@@ -13,16 +14,16 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
-from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_POST
 
 from django_durable.admin.base import DeclarableAdmin, log, may, require
 from django_durable.admin.display import NOTHING, LengthField, LinkedCount, back, chip, render_link
+from django_durable.admin.editing import EditableAdmin, EditForm
 from django_durable.core.states import Status
 from django_durable.database import statements
-from django_durable.exceptions import InvalidIdentifier, InvalidLimit, InvalidOption
+from django_durable.exceptions import InvalidIdentifier, InvalidLimit, UnknownWorkflow
 from django_durable.models import Limit
 from django_durable.models.limit import (
     LimitQuerySet,
@@ -31,7 +32,9 @@ from django_durable.models.limit import (
     looks_like_pattern,
     read_holds,
     read_limits,
+    validate_key,
 )
+from django_durable.models.pause import check_names, read_pauses
 from django_durable.registry import workflows
 from django_durable.runs.reasons.causes import format_rate, format_time
 from django_durable.runs.stats import Tally
@@ -48,7 +51,9 @@ class HoldRow(NamedTuple):
     steps: int
 
 
-class LimitForm(forms.ModelForm):  # type: ignore[type-arg]
+class LimitForm(EditForm):
+    groups = [("max_starts", "window")]
+
     def clean_pattern(self) -> bool:
         is_pattern: bool = self.cleaned_data["pattern"]
         # Only the form for a new limit has the key.
@@ -63,7 +68,7 @@ class LimitForm(forms.ModelForm):  # type: ignore[type-arg]
 
 
 @admin.register(Limit)
-class LimitAdmin(DeclarableAdmin):
+class LimitAdmin(EditableAdmin, DeclarableAdmin):
     form = LimitForm
     list_display = ["key", "running", "starts", "queued", "waiting_steps", "owner"]
     change_list_template = "admin/durable/limit/change_list.html"
@@ -78,6 +83,9 @@ class LimitAdmin(DeclarableAdmin):
     def get_fieldsets(self, request: HttpRequest, obj: Limit | None = None) -> Any:
         return [(None, {"fields": self.get_fields(request, obj), "description": self.explain_read_only(obj)})]
 
+    def find_reason_to_keep(self, row: Limit) -> str:
+        return self.explain_read_only(row)
+
     def get_urls(self) -> list[Any]:
         """Add the URLs that put a limit key on hold (pause it for a time) and that lift a hold."""
         view = require_POST(self._change_hold)
@@ -87,37 +95,58 @@ class LimitAdmin(DeclarableAdmin):
             *super().get_urls(),
         ]
 
-    def _change_hold(self, request: HttpRequest, change: Callable[[HttpRequest, str], str]) -> HttpResponse:
+    def _change_hold(self, request: HttpRequest, change: Callable[[HttpRequest, str], None]) -> HttpResponse:
         require(request, "change_limit")
         try:
-            self.message_user(request, change(request, request.POST.get("key", "")), messages.SUCCESS)
+            required = {"required": _("Enter a limit key.")}
+            key = forms.CharField(error_messages=required).clean(request.POST.get("key"))
+            validate_key(key)
+            change(request, key)
         except forms.ValidationError as error:
             self.message_user(request, " ".join(error.messages), messages.ERROR)
-        except (InvalidIdentifier, InvalidLimit, InvalidOption) as error:
-            self.message_user(request, capfirst(str(error)), messages.ERROR)
         return redirect(back(request, self.links.to("limit")))
 
-    def _hold(self, request: HttpRequest, key: str) -> str:
-        length = LengthField().clean(request.POST.get("duration"))
-        Limit.objects.using(self.using).hold(key, length)
+    def _hold(self, request: HttpRequest, key: str) -> None:
+        required = {"required": _("Enter a duration that is longer than zero.")}
+        length = LengthField(error_messages=required).clean(request.POST.get("duration"))
+        before = read_holds(self.using).get(key)
+        try:
+            Limit.objects.using(self.using).hold(key, length)
+        except InvalidLimit:
+            text = _("A pattern cannot be put on hold. Enter one of its keys.")
+            raise forms.ValidationError(text) from None
         if (until := read_holds(self.using).get(key)) is None:
-            raise forms.ValidationError(_("Enter a duration that is longer than zero."))
-        text = _("Limit key '%(key)s' is on hold until %(time)s.") % {"key": key, "time": format_time(until)}
+            raise forms.ValidationError(_("The hold has already ended. Enter a longer duration."))
+        words = {"key": key, "time": format_time(until)}
+        if until == before:
+            text = _("Limit key '%(key)s' is already on hold until %(time)s. To shorten that, lift it first.")
+            self.message_user(request, text % words, messages.WARNING)
+            return
+        text = _("Limit key '%(key)s' is on hold until %(time)s.") % words
         log(request, [Limit(key=key)], text)
-        if workflows.knows(key):
-            warning = _(
-                "A hold applies only to a limit key. To stop this workflow, pause it from the overview."
-            )
-            self.message_user(request, warning, messages.WARNING)
-        return text
+        doubt = self._find_doubt(key)
+        self.message_user(request, f"{text} {doubt}".strip(), messages.WARNING if doubt else messages.SUCCESS)
 
-    def _lift(self, request: HttpRequest, key: str) -> str:
-        was_on_hold = Limit.objects.using(self.using).lift(key)
-        if not was_on_hold:
-            return _("Limit key '%(key)s' was not on hold.") % {"key": key}
-        text = _("Lifted the hold on limit key '%(key)s'.") % {"key": key}
-        log(request, [Limit(key=key)], text)
-        return text
+    def _find_doubt(self, key: str) -> str:
+        """Return why a hold on this key may stop nothing, or "" if the key is known to be in use."""
+        if workflows.knows(key):
+            return _("A hold applies only to a limit key. To stop this workflow, pause it from the overview.")
+        if read_limits([key], self.using)[key].source or key in self._count_queued()[0]:
+            return ""
+        with suppress(InvalidIdentifier, UnknownWorkflow):
+            if tasks := [pause.name for pause in read_pauses(self.using) if pause.limit_key == key]:
+                check_names(tasks)
+                return ""
+        return _("This key has no limit and no queued runs, so check its spelling.")
+
+    def _lift(self, request: HttpRequest, key: str) -> None:
+        if Limit.objects.using(self.using).lift(key):
+            text = _("Lifted the hold on limit key '%(key)s'.") % {"key": key}
+            log(request, [Limit(key=key)], text)
+            self.message_user(request, text, messages.SUCCESS)
+        else:
+            text = _("Limit key '%(key)s' was not on hold.") % {"key": key}
+            self.message_user(request, text, messages.WARNING)
 
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
@@ -161,7 +190,8 @@ class LimitAdmin(DeclarableAdmin):
     def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
         """Show a limit's form, or redirect to the wildcard limit or the pause that applies to its key."""
         key, links = unquote(object_id), self.links
-        if self.has_view_or_change_permission(request) and statements.is_storable(key):
+        is_visit = request.method != "POST"  # The form of a deleted limit must not seem to have been saved.
+        if is_visit and self.has_view_or_change_permission(request) and statements.is_storable(key):
             limit = read_limits([key], self.using)[key]
             if limit.is_limited and limit.source != key:
                 # A key that is only on hold has no Limit row. Holds are shown above the list of limits.

@@ -36,12 +36,17 @@ def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
         try:
             # Unpin the database, because the runs of that name may be in any of them.
             with routing.DatabaseScope(routing.current(), pinned=False):
-                text = _resume(name) if is_resume else _pause(name)
+                has_changed = (control.unpause_workflows if is_resume else control.pause_workflows)(name)
         except (InvalidIdentifier, UnknownWorkflow):
             messages.error(request, _describe_unknown(name))
         else:
-            log_once(request, WorkflowStatus, name, text)
-            messages.success(request, text)
+            if has_changed:
+                text = _describe_resumed(name) if is_resume else describe_pause(name)
+                log_once(request, WorkflowStatus, name, text)
+                messages.success(request, text)
+            else:
+                text = _("'%(name)s' was not paused.") if is_resume else _("'%(name)s' was already paused.")
+                messages.warning(request, text % {"name": name})
             return redirect(back(request, url))
     reasons = [explain_pause(pause) for pause in read_pauses(routing.current())]
     is_task = workflows.is_task(name)
@@ -59,13 +64,7 @@ def _describe_unknown(name: str) -> str:
     return text
 
 
-def _pause(name: str) -> str:
-    control.pause_workflows(name)
-    return describe_pause(name)
-
-
-def _resume(name: str) -> str:
-    control.unpause_workflows(name)
+def _describe_resumed(name: str) -> str:
     if workflows.is_task(name):
         return _("Task '%(name)s' is no longer paused.") % {"name": name}
     return _("Workflow '%(name)s' is no longer paused.") % {"name": name}

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
 from django import forms
 from django.contrib import admin, messages
 from django.contrib.admin.utils import unquote
 from django.db.models import QuerySet
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
@@ -26,10 +27,12 @@ from django_durable.admin.display import (
     format_age,
     show_reasons,
 )
+from django_durable.admin.editing import EditableAdmin, EditForm
 from django_durable.core.states import BACKLOG, Status
 from django_durable.database import routing
-from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
+from django_durable.models import DEFAULT_QUEUE, Queue, Schedule, WorkflowStatus
 from django_durable.planner.limits import COUNTS, PERIODS
+from django_durable.registry import workflows
 from django_durable.runs.reasons.causes import AbleWorkers, format_rate
 from django_durable.runs.stats import Tally, queues_at_work
 
@@ -45,18 +48,24 @@ SWITCHES = {
     "pause": (gettext_noop("paused"), gettext_lazy("Pause selected queues")),
     "unpause": (gettext_noop("resumed"), gettext_lazy("Resume selected queues")),
 }
+UNCHANGED = {
+    "pause": gettext_lazy("Queue '%(name)s' was already paused."),
+    "unpause": gettext_lazy("Queue '%(name)s' was not paused."),
+}
 
 
 def _action(name: str) -> Any:
     @admin.action(description=SWITCHES[name][1], permissions=["pause"])
     def act(model_admin: Any, request: HttpRequest, queues: QuerySet[Queue]) -> None:
-        model_admin.switch(request, name, queues.filter(paused_at__isnull=name == "pause"))
+        model_admin.switch(request, name, queues)
 
     act.__name__ = name
     return act
 
 
-class QueueForm(forms.ModelForm):  # type: ignore[type-arg]
+class QueueForm(EditForm):
+    groups = list(PERIODS.items())
+
     def clean_name(self) -> str:
         """Reject a queue that is routed to another database, because it would never get a run here."""
         name: str = self.cleaned_data["name"]
@@ -67,10 +76,11 @@ class QueueForm(forms.ModelForm):  # type: ignore[type-arg]
 
 
 @admin.register(Queue)
-class QueueAdmin(DeclarableAdmin):
+class QueueAdmin(EditableAdmin, DeclarableAdmin):
     form = QueueForm
     list_display = ["name", "state", "queued", "running", "workers", "limits", "order", "owner"]
     search_fields = ["name"]
+    change_list_template = "admin/durable/queue/change_list.html"
     actions = [_action(name) for name in SWITCHES]
 
     def get_urls(self) -> list[Any]:
@@ -89,11 +99,12 @@ class QueueAdmin(DeclarableAdmin):
         queue = self.get_object(request, unquote(key))
         require(request, "pause_queue")
         if queue is None:
-            raise Http404
-        self.switch(request, name, self.get_queryset(request).filter(pk=queue.pk))
+            self.report_deleted(request, unquote(key))
+            return redirect(back(request, self.links.to("queue")))
+        self.switch(request, name, [queue])
         return redirect(back(request, self.links.to("queue", queue.pk)))
 
-    def switch(self, request: HttpRequest, name: str, queues: QuerySet[Queue]) -> None:
+    def switch(self, request: HttpRequest, name: str, queues: Iterable[Queue]) -> None:
         """Pause or unpause the queues, log the change in the admin history, and show a message.
 
         `name` is "pause" or "unpause".
@@ -102,12 +113,22 @@ class QueueAdmin(DeclarableAdmin):
 
         verb = control.pause if name == "pause" else control.unpause
         done, _description = SWITCHES[name]
-        switched = list(queues)
-        count = verb([queue.name for queue in switched])
-        log(request, switched, done)
-        level = messages.SUCCESS if count else messages.WARNING
-        text = ngettext("%(count)s queue %(done)s.", "%(count)s queues %(done)s.", count)
-        self.message_user(request, text % {"count": count, "done": _(done)}, level)
+        switched = []
+        for queue in queues:
+            if verb(queue.name):
+                switched.append(queue)
+            else:
+                self.message_user(request, UNCHANGED[name] % {"name": queue.name}, messages.WARNING)
+        if count := len(switched):
+            log(request, switched, done)
+            text = ngettext("%(count)s queue %(done)s.", "%(count)s queues %(done)s.", count)
+            self.message_user(request, text % {"count": count, "done": _(done)}, messages.SUCCESS)
+
+    def changelist_view(
+        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        url = self.links.to("queue", page="pauses") if self.has_pause_permission(request) else ""
+        return super().changelist_view(request, {"pauses_url": url, **(extra_context or {})})
 
     def has_pause_permission(self, request: HttpRequest) -> bool:
         return may(request, "pause_queue")
@@ -116,12 +137,21 @@ class QueueAdmin(DeclarableAdmin):
         is_default = obj is not None and obj.name == DEFAULT_QUEUE
         return not is_default and super().has_delete_permission(request, obj)
 
-    def get_deleted_objects(self, objs: Any, request: HttpRequest) -> Any:
-        """Protect queues that are still needed, such as those whose unfinished runs would wait forever."""
-        deleted, counts, lacking, protected = super().get_deleted_objects(objs, request)
-        for queue in objs:
-            protected = [*protected, *_list_reasons_to_keep(queue)]
-        return deleted, counts, lacking, protected
+    def find_reason_to_keep(self, row: Queue) -> str:
+        """Keep a queue that is in use. Its next run would create it again, without its pause and limits."""
+        if row.code_owned:
+            return self.explain_read_only(row)
+        if row.name == DEFAULT_QUEUE:
+            return _("This is the default queue.")
+        if WorkflowStatus.objects.using(self.using).active().filter(queue=row.name).exists():
+            return _("This queue has unfinished runs.")
+        for schedule in Schedule.objects.using(self.using).only("workflow", "queue", "inherited"):
+            if schedule.queue_of_runs == row.name:
+                return _("Schedule '%(name)s' uses this queue.") % {"name": schedule.name}
+        for declaration in workflows:
+            if declaration.options.queue == row.name:
+                return _("The code of '%(name)s' uses this queue.") % {"name": declaration.name}
+        return ""
 
     def get_fieldsets(self, request: HttpRequest, obj: Queue | None = None) -> Any:
         described = self.explain_read_only(obj) or _("Leave a field empty for no limit.")
@@ -136,29 +166,35 @@ class QueueAdmin(DeclarableAdmin):
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        """Explain, above the form, why the queue's first run does not start."""
-        from django_durable.runs.reasons.waiting import count_stranded_runs, why_queue_waits
-
-        queue = kwargs.get("obj")
-        if queue is not None and may(request, "view_workflowstatus"):
+        """Show the queue's state and its buttons above the form."""
+        if (queue := kwargs.get("obj")) is not None:
             self.complete_rows(request, [queue])
             name, word = ("pause", _("Pause")) if queue.paused_at is None else ("unpause", _("Resume"))
             switch = word, self.links.to("queue", queue.pk, page=name)
             context["durable"] = {
                 "state": self.state(queue),
-                "numbers": [
-                    (_("Backlog"), self.queued(queue)),
-                    (_("Running"), self.running(queue)),
-                    (_("Workers"), self.workers(queue)),
-                ],
-                # The page has its own unpause button.
-                "reasons": show_reasons(why_queue_waits(queue.pk, self.using), self.links, may_pause=False),
-                "left": count_stranded_runs(queue.pk, self.using).most_common(MAX_VERSIONS),
                 "switch": switch if self.has_pause_permission(request) else None,
-                "runs": self.links.runs(queue=queue.pk),
-                "workers": self.links.to("executor", serves=queue.pk),
+                "pauses": self.links.to("queue", page="pauses"),
+                **(self._describe_runs(queue) if may(request, "view_workflowstatus") else {}),
             }
         return super().render_change_form(request, context, *args, **kwargs)
+
+    def _describe_runs(self, queue: Queue) -> dict[str, Any]:
+        """Return the template context for the queue's load, and for why its first run does not start."""
+        from django_durable.runs.reasons.waiting import count_stranded_runs, why_queue_waits
+
+        return {
+            "numbers": [
+                (_("Backlog"), self.queued(queue)),
+                (_("Running"), self.running(queue)),
+                (_("Workers"), self.workers(queue)),
+            ],
+            # The page has its own unpause button.
+            "reasons": show_reasons(why_queue_waits(queue.pk, self.using), self.links, may_pause=False),
+            "left": count_stranded_runs(queue.pk, self.using).most_common(MAX_VERSIONS),
+            "runs": self.links.runs(queue=queue.pk),
+            "workers": self.links.to("executor", serves=queue.pk),
+        }
 
     def save_model(self, request: HttpRequest, obj: Queue, form: Any, change: bool) -> None:
         """Save only the edited fields, so that a concurrent pause is not overwritten."""
@@ -211,16 +247,6 @@ class QueueAdmin(DeclarableAdmin):
     @admin.display(description=gettext_lazy("order"))
     def order(self, queue: Queue) -> str:
         return _("Fair") if queue.fair else "FIFO"
-
-
-def _list_reasons_to_keep(queue: Queue) -> list[str]:
-    if queue.code_owned:
-        return [f"Queue {queue.name}: it is declared in DURABLE['QUEUES']"]
-    if queue.name == DEFAULT_QUEUE:
-        return [f"Queue {queue.name}: it is the default queue"]
-    if WorkflowStatus.objects.using(queue._state.db).active().filter(queue=queue.name).exists():
-        return [f"Queue {queue.name}: it has unfinished runs"]
-    return []
 
 
 def _group_fields(limits: list[str]) -> list[str | tuple[str, str]]:

@@ -130,11 +130,11 @@ def in_brief(duration: timedelta) -> str:
     A duration under a minute is shown in milliseconds or fractional seconds, and a negative one as zero.
     """
     seconds = max(duration.total_seconds(), 0.0)
-    if seconds < 1:
+    if round(seconds * 1000) < 1000:
         return f"{seconds * 1000:.0f} ms"
-    if seconds < 60:
+    if round(seconds, 1) < 60:
         return f"{seconds:.1f} s"
-    return in_whole_units(duration, most=2)
+    return in_whole_units(max(duration, UNITS["min"]), most=2)
 
 
 def in_seconds(value: object) -> Any:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any
 
 from django.core.exceptions import ValidationError
@@ -21,6 +21,8 @@ from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
+from django_durable.models.queue import DEFAULT_QUEUE
+from django_durable.registry import workflows
 
 OPTIONS = tuple(name for name in list_options(CreatedVia.SCHEDULE) if name != "queue")  # It has a column.
 
@@ -115,6 +117,12 @@ class Schedule(Settable):
         return times.in_words()
 
     @property
+    def queue_of_runs(self) -> str:
+        """The queue that its runs go to. Unless `using()` has set one, it follows the decorator."""
+        is_inherited = self.queue == (self.inherited or {}).get("queue") and workflows.knows(self.workflow)
+        return (workflows.get(self.workflow).options.queue if is_inherited else self.queue) or DEFAULT_QUEUE
+
+    @property
     def skipped_since(self) -> datetime | None:
         """The first occurrence that was skipped after the last run, or None if there is none.
 
@@ -129,6 +137,16 @@ class Schedule(Settable):
             return None
         # The scheduler has dealt with every occurrence before `next_at`.
         return following if following < aware(self.next_at) else None
+
+    def measure_delay(self, now: datetime) -> timedelta:
+        """Return how long before `now` the schedule should have started its next run."""
+        try:
+            # A new, edited or resumed schedule has no `next_at` until a worker processes it.
+            last = max(self.starts_after, self.last_fired_at or self.starts_after)
+            due = self.next_at or self.times.after(aware(last))
+        except InvalidOption:  # The worker that finds it records the problem.
+            return timedelta(0)
+        return aware(now) - aware(due)
 
     def clean(self) -> None:
         self.cron, self.queue = self.cron or None, self.queue or None  # Forms submit empty strings.

@@ -76,6 +76,14 @@ def check_catch_up(given: str) -> str:
     return given
 
 
+def check_zone_is_used(every: object, timezone: str | None) -> None:
+    """Raise InvalidOption for a time zone with an interval, which counts in UTC and would ignore it."""
+    if every is not None and timezone is not None and str(timezone).upper() != "UTC":
+        raise InvalidOption(
+            f"an interval doesn't follow a time zone; remove timezone={quoted(timezone)}, or use cron"
+        )
+
+
 declared: dict[str, DeclaredSchedule] = {}
 
 
@@ -116,6 +124,7 @@ def schedule(
     """
 
     def declare(target: S) -> S:
+        check_zone_is_used(every, timezone)
         call = (tuple(args), dict(kwargs or {}))
         starts, source = _check_target(target, call)
         _add(

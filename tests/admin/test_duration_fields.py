@@ -21,7 +21,7 @@ from django_durable.admin.display import LengthField
         ("00:01:00", timedelta(minutes=1)),
         ("1 00:00:01", timedelta(days=1, seconds=1)),
         ("P1D", timedelta(days=1)),
-        ("-60", timedelta(minutes=-1)),
+        (" 15m ", timedelta(minutes=15)),
     ],
 )
 def test_the_field_accepts_durations_with_units_and_in_djangos_format(text, length):
@@ -32,6 +32,11 @@ def test_the_field_accepts_durations_with_units_and_in_djangos_format(text, leng
     ("text", "words"),
     [
         ("soon", "1h30m"),
+        ("1:30", "1h30m"),
+        ("1 30", "1h30m"),
+        ("-60", "longer than zero"),
+        ("0", "longer than zero"),
+        ("999999 00:00:00", "36525"),
         ("1.1234567", "microseconds"),
         ("99999999d", "36525"),
         ("9" * 30, "36525"),

@@ -17,7 +17,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import translation
 
-from django_durable import Status, control
+from django_durable import Status, control, schedules, workflow
 from django_durable.models import Limit, Queue, RateStart
 from django_durable.planner.limits import limit_bucket
 from tests.admin.runs import run_in
@@ -122,6 +122,7 @@ class TestQueueLimits:
         before = Queue.objects.filter(pk=queue.pk).values().get()
         errors = save(admin_client, queue, **fields)
         assert told in " ".join(errors[at])
+        assert sum(map(len, errors.values())) == 1
         assert Queue.objects.filter(pk=queue.pk).values().get() == before
 
     @pytest.mark.parametrize("name", ["", " ", "\x00", "\u200b", "x" * 256, "a\nb"])
@@ -186,11 +187,21 @@ class TestPausing:
     def test_the_actions_pause_and_unpause_queues_and_log_each_change(self, admin_client):
         queue, other = QueueFactory.create(), QueueFactory.create()
         assert act(admin_client, "pause", queue, other) == ["2 queues paused."]
-        assert act(admin_client, "pause", queue) == ["0 queues paused."]
+        assert act(admin_client, "pause", queue) == [f"Queue '{queue.name}' was already paused."]
         assert "Paused</span>" in admin_client.get(QUEUES).content.decode()
         assert act(admin_client, "unpause", queue) == ["1 queue resumed."]
         assert list(Queue.objects.filter(paused_at__isnull=False)) == [other]
         assert LogEntry.objects.count() == 3
+
+    def test_a_user_who_may_only_view_and_pause_queues_finds_the_buttons(self, client):
+        user = User.objects.create_user("staff", is_staff=True)
+        user.user_permissions.set(Permission.objects.filter(codename__in=["view_queue", "pause_queue"]))
+        client.force_login(user)
+        queue = Queue.objects.get()
+        control.pause(queue.name)
+        assert f"{QUEUES}default/unpause/" in client.get(page(queue)).text
+        for url in ("/admin/durable/", QUEUES, page(queue)):
+            assert f"{QUEUES}pauses/" in client.get(url).text
 
     def test_a_user_without_the_permission_cannot_pause_a_queue(self, client):
         user = User.objects.create_user("staff", is_staff=True)
@@ -222,6 +233,29 @@ class TestDeletingAQueue:
     def test_the_default_queue_and_queues_from_settings_cannot_be_deleted(self, admin_client):
         assert not self.delete(admin_client, Queue.objects.get(name="default"))
         assert not self.delete(admin_client, QueueFactory.create(code_owned=True))
+
+    @pytest.mark.parametrize("through_schedule", [True, False])
+    def test_a_queue_that_a_later_run_would_create_again_cannot_be_deleted(
+        self, admin_client, through_schedule
+    ):
+        queue = Queue.objects.set("mail", concurrency=1)
+        if through_schedule:
+            job = workflow(name="job", schedulable=True)(lambda: None)
+            schedules.set("nightly", job.using(queue="mail"), every=60)
+        else:
+            workflow(name="job", queue="mail")(lambda: None)
+        assert not self.delete(admin_client, queue)
+        assert "uses this queue" in admin_client.get(f"{QUEUES}mail/delete/").text
+
+    @pytest.mark.parametrize(
+        ("url", "told"), [(QUEUES, "is the default queue"), (LIMITS, "declared in DURABLE")]
+    )
+    def test_deleting_all_rows_gives_the_reason_instead_of_blaming_permissions(self, admin_client, url, told):
+        LimitFactory(key="default", code_owned=True)
+        form = {"action": "delete_selected", "_selected_action": "default", "select_across": 1, "index": 0}
+        text = admin_client.post(url, form).text
+        assert told in text
+        assert "permission" not in text
 
 
 class TestLimits:
@@ -257,6 +291,8 @@ class TestLimits:
             {"max_running": 0},
             {"max_starts": 5},
             {"window": "60"},
+            {"window": "0"},
+            {"max_starts": 5, "window": "soon"},
             {"max_starts": 5, "window": "-1"},
             {"max_starts": 5, "window": "999999999 00:00:00"},
         ],
@@ -266,7 +302,8 @@ class TestLimits:
         form = {"key": "stripe", "max_running": "", "max_starts": "", "window": "", **fields}
         response = admin_client.post(f"{LIMITS}add/", form)
         assert response.status_code == 200
-        assert response.context["adminform"].form.errors
+        ((error,),) = response.context["adminform"].form.errors.values()
+        assert "Constraint" not in error
         assert not Limit.objects.exists()
 
 

@@ -49,3 +49,13 @@ def test_a_lost_worker_stays_listed_after_its_runs_were_recovered(admin_client, 
     assert str(worker) in admin_client.get("/admin/durable/executor/").text
     call_command("durable_status")
     assert str(worker) in capsys.readouterr().out
+
+
+def test_the_page_of_a_worker_that_is_gone_says_what_has_become_of_it(admin_client):
+    lost, stopped = ExecutorFactory.create(hostname="crashed", lost=True), ExecutorFactory.create()
+    told = {lost.pk: f"Worker {lost} was lost", stopped.pk: "no longer running"}
+    run_in(Status.PENDING, worker=lost)
+    stopped.delete()
+    Recovery("default", lease=30).run_once()
+    for key, text in told.items():
+        assert text in admin_client.get(f"/admin/durable/executor/{key}/change/", follow=True).text

@@ -11,15 +11,23 @@ from django.db import IntegrityError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import control, schedule, schedules, workflow
-from django_durable.exceptions import Deduplicated, DurableError, InvalidSchedule, UnknownWorkflow
+from django_durable.exceptions import (
+    Deduplicated,
+    DurableError,
+    InvalidOption,
+    InvalidSchedule,
+    UnknownWorkflow,
+)
 from django_durable.models import Queue, Schedule, WorkflowStatus
 from django_durable.runs import enqueue
 from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler
 from django_durable.schedules.sync import sync, sync_after_migrate
+from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.support.sent_statements import texts
 from tests.support.throttles import allow_notifications
+from tests.support.waiting import until
 
 pytestmark = pytest.mark.django_db
 
@@ -365,3 +373,38 @@ def test_a_declared_schedule_cannot_be_deleted(report):
     with pytest.raises(InvalidSchedule):
         schedules.delete("nightly")
     assert Schedule.objects.filter(name="nightly").exists()
+
+
+def test_an_interval_refuses_a_time_zone_that_it_would_ignore(report):
+    schedules.set("hourly", report, every=3600, timezone="UTC")
+    for refused in (
+        lambda: schedules.set("daily", report, every=86400, timezone="Asia/Tokyo"),
+        lambda: schedules.set("hourly", timezone="Asia/Tokyo"),
+        lambda: schedule(every=86400, timezone="Asia/Tokyo")(report),
+    ):
+        with pytest.raises(InvalidOption, match="doesn't follow a time zone"):
+            refused()
+    assert list(Schedule.objects.values_list("name", "zone")) == [("hourly", "UTC")]
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize(
+    "times",
+    [
+        ["2025-03-29T01:30", "2025-03-30T01:00", "2025-03-31T00:30"],  # The second day has no 02:30.
+        ["2025-10-25T00:30", "2025-10-26T00:30", "2025-10-27T01:30"],  # The second day has it twice.
+    ],
+)
+def test_a_worker_fires_a_schedule_once_a_day_across_a_change_of_the_clocks(report, times):
+    expected = [datetime.fromisoformat(f"{time}Z") for time in times]
+    schedules.set("nightly", report, cron="30 2 * 3,10 *", timezone="Europe/Berlin", catch_up="all")
+    due_since("nightly", expected[0])
+    runs = WorkflowStatus.objects.filter(pk__lte=f"sched-nightly-{times[-1][:10]}T99").order_by("pk")
+    worker = BackgroundWorker(slots=1)
+    worker.start()
+    try:
+        until(lambda: runs.exists() and not runs.filter(completed_at=None).exists())
+    finally:
+        worker.stop()
+    assert [run.output for run in runs] == [f'"all {time}"' for time in expected]

@@ -70,3 +70,21 @@ def test_the_progress_page_updates_until_the_run_ends(browser, live_server):
     playwright.expect(state).to_have_text("Succeeded")
     playwright.expect(state).to_have_attribute("data-tone", "done")
     playwright.expect(bar).to_have_attribute("value", "100")
+
+
+@pytest.mark.slow
+def test_the_progress_bar_says_when_it_is_out_of_date_and_recovers(browser, live_server):
+    run = workflow(name="browsed.export")(lambda: None).enqueue()
+    shown = browser.new_page()
+    shown.goto(f"{live_server.url}/page/{run.id}/")
+    notice = shown.get_by_text("Out of date")
+    for fault in (lambda route: route.fulfill(status=502), lambda route: route.abort("connectionrefused")):
+        with shown.expect_request("**/runs/**"):  # The end of a good response is no fault.
+            pass
+        assert notice.is_hidden()
+        shown.route("**/runs/**", fault)
+        playwright.expect(notice).to_be_visible(timeout=20_000)
+        shown.unroute("**/runs/**")
+        playwright.expect(notice).to_be_hidden(timeout=20_000)
+    drain()
+    playwright.expect(shown.locator(".durable-state")).to_have_text("Succeeded", timeout=20_000)

@@ -1,18 +1,7 @@
-/* Reloads a list at the chosen interval, loads the counts of its tabs, and keeps its scroll position when a
-   row's button is pressed. */
+/* Loads the counts of a list's tabs, and keeps its scroll position when a row's button is pressed. */
 "use strict";
 
 {
-  const seconds = Number(document.querySelector("[data-durable-interval]")?.dataset.durableInterval);
-
-  /* Django's script is bound to the rows, so the whole page is reloaded, but never while it is in use. */
-  const isInUse = () =>
-    document.activeElement.matches("input, select") ||
-    document.querySelector("#content :is(input:checked, .durable-finder details[open]:not([data-durable-applied]))");
-  if (seconds > 0) {
-    setInterval(() => document.hidden || isInUse() || location.reload(), seconds * 1000);
-  }
-
   const loadCounts = async (link) => {
     const answer = await fetch(link.href);
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");

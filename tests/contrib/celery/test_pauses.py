@@ -78,3 +78,20 @@ def test_a_hold_on_a_mistyped_task_warns_but_takes_effect(capsys):
     call_command("durable_limits", "hold", "celery:flakey", "1h")
     assert "lift celery:flakey" in capsys.readouterr().err
     assert "celery:flakey" in read_holds("default")
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_a_worker_leaves_a_task_alone_while_it_is_paused_in_the_admin(admin_client):
+    pauses = "/admin/durable/queue/pauses/"
+    assert "is paused" in admin_client.post(pauses, {"name": "add"}, follow=True).text
+    paused, other = retrieve(add.delay(1, 2).id), retrieve(echo.delay(4).id)
+    worker = BackgroundWorker(slots=1)
+    worker.start()
+    try:
+        other.result(timeout=60)
+        assert paused.record.started_at is None
+        assert "no longer paused" in admin_client.post(f"{pauses}?resume=add", follow=True).text
+        paused.result(timeout=60)
+    finally:
+        worker.stop()
