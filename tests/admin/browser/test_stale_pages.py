@@ -27,9 +27,8 @@ def test_a_refreshing_page_says_when_it_is_out_of_date_and_recovers(hands, addre
     page.clock.install()
     hands.open(ADMIN + address)
     notice = page.get_by_text("This page is out of date")
-    paused = page.locator(
-        "tr:has-text('letters') .durable-chip:text-is('Paused'), .durable-reason:has-text('paused')"
-    )
+    chip = page.locator("tr", has_text="letters").get_by_text("Paused", exact=True)
+    paused = chip.or_(page.locator(".durable-reason", has_text="paused"))
     expect(notice).to_be_hidden()
     for fault in FAULTS.values():
         page.route("**/durable/**", fault)
