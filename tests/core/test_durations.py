@@ -184,3 +184,10 @@ def test_every_printed_duration_is_an_age_that_is_printed_alike(length):
     for most in (1, 2, None):
         assert in_whole_units(read_age(text := in_whole_units(length, most)), most) == text
     assert abs(read_age(in_brief(length)) - length) <= max(length / 24, timedelta(seconds=1))
+
+
+@pytest.mark.parametrize(
+    ("seconds", "words"), [(0.9994, "999 ms"), (0.9996, "1.0 s"), (59.94, "59.9 s"), (59.97, "1 min")]
+)
+def test_a_brief_duration_that_rounds_up_gets_the_next_unit(seconds, words):
+    assert in_brief(timedelta(seconds=seconds)) == words

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import control
+from django_durable import Status, control
 from django_durable.models import Queue
 from tests.admin.browser.conftest import ADMIN
-from tests.factories import WorkflowFactory
+from tests.admin.runs import run_in
 
 expect = pytest.importorskip("playwright.sync_api", reason="needs the package playwright").expect
 pytestmark = pytest.mark.slow
@@ -22,7 +22,7 @@ FAULTS = {
 @pytest.mark.parametrize("address", ["?refresh=5", "queue/?refresh=5", "workflowstatus/waiting/change/"])
 def test_a_refreshing_page_says_when_it_is_out_of_date_and_recovers(hands, address):
     Queue.objects.set("letters")
-    WorkflowFactory(id="waiting", queue="letters")
+    run_in(Status.ENQUEUED, id="waiting", queue="letters")
     page = hands.page
     page.clock.install()
     hands.open(ADMIN + address)
