@@ -39,7 +39,10 @@ class EditForm(ModelForm):
             field.show_hidden_initial = not self.instance._state.adding
 
     def full_clean(self) -> None:
-        conflicts = self._merge() if self.is_bound and not self.instance._state.adding else []
+        if not self.is_bound or self.instance._state.adding:
+            super().full_clean()
+            return
+        conflicts = self._merge()
         super().full_clean()
         for name in conflicts:
             text = _(
@@ -47,6 +50,8 @@ class EditForm(ModelForm):
                 "Check the values below, and save again."
             )
             self.add_error(name, text % {"value": _format_current(self[name]) or _("empty")})
+        if self.errors:
+            self.instance.refresh_from_db()  # The rest of the page must not describe the refused values.
 
     def _merge(self) -> list[str]:
         """Give the fields that the user has left alone their current values. Return those that conflict."""

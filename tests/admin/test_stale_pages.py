@@ -65,6 +65,7 @@ def test_a_conflict_is_reported_and_saved_only_if_confirmed(admin_client, model,
     before = read(model)
     assert f"“{theirs}”" in form.save(**{field: mine}, **other)[field][0]
     assert read(model) == before
+    assert getattr(form.response.context["original"], field) == theirs
     assert form.save() == {}
     assert read(model).items() >= {field: mine, **other}.items()
 
