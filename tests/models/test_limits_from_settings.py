@@ -111,7 +111,7 @@ def test_a_declared_limit_can_be_held_but_not_changed(declare, admin_client):
     assert admin_client.post(f"{page}change/", {"max_running": 6}).status_code == 403
     assert admin_client.post(f"{page}delete/", {"post": "yes"}).status_code == 403
     action = {"action": "delete_selected", "_selected_action": "stripe", "post": "yes"}
-    assert admin_client.post("/admin/durable/limit/", action).status_code == 403
+    assert "Nothing was deleted" in admin_client.post("/admin/durable/limit/", action).text
     admin_client.post("/admin/durable/limit/hold/", {"key": "stripe", "duration": "1h"})
     assert (read_rows(), list(read_holds("default"))) == ([("stripe", 3, None, None, True)], ["stripe"])
 
