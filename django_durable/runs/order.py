@@ -6,11 +6,13 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import Any
 
-from django_durable.core.header_keys import TURN_HEADER
+from django_durable.core.header_keys import AFTER_HEADER, TURN_HEADER
+from django_durable.database import statements
 from django_durable.database.querysets import unindexed
 from django_durable.database.statements import is_storable
 from django_durable.models.queue import Turn
 from django_durable.models.workflow import WorkflowStatus
+from django_durable.runs.enqueue import ID_SEPARATOR, build_turn_key, with_call_hash
 from django_durable.runs.ids import IDS_PER_QUERY
 
 
@@ -47,3 +49,24 @@ def reorder_turns(ids: Sequence[str], using: str) -> None:
     for (previous, key, position), run in zip(places, in_order, strict=True):
         if run != previous:
             Turn.objects.using(using).filter(workflow_id=run, key=key).update(position=position)
+
+
+def wait_for_duplicates(ids: Sequence[str], using: str) -> None:
+    """Put runs that this transaction has restarted or copied behind any duplicate that takes no turn.
+
+    Such a duplicate was enqueued while no run had a turn. It now exchanges its deduplication id for one.
+    """
+    runs = WorkflowStatus.objects.using(using).order_by()
+    own = runs.filter(pk__in=ids, headers__has_key=TURN_HEADER).exclude(headers__has_key=AFTER_HEADER)
+    by_queue: dict[str, set[str]] = defaultdict(set)
+    for key in own.values_list(f"headers__{TURN_HEADER}", flat=True):
+        line, _separator, deduplication_id = key.partition(ID_SEPARATOR)
+        if deduplication_id:
+            by_queue[line.partition(" ")[2]].add(deduplication_id)
+    for queue, wanted in by_queue.items():
+        live = runs.filter(queue=queue, deduplication_id__isnull=False).exclude(headers__has_key=TURN_HEADER)
+        for rows, column in ((live, "deduplication_id"), (with_call_hash(live), "call_hash")):
+            holders = rows.filter(**{f"{column}__in": wanted}).select_for_update(no_key=True)
+            for holder, held in holders.values_list("pk", column):
+                params = {"id": holder, "key": build_turn_key(queue, held)}
+                statements.change("update_deduplication_id_freed", params, using)

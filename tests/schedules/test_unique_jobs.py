@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import json
 from datetime import UTC, datetime, timedelta
 
 import pytest
 from django.db.models import F
+from django.urls import reverse
 
-from django_durable import Snooze, Status, schedules
+from django_durable import Snooze, Status, control, schedules
 from django_durable.exceptions import Deduplicated
 from django_durable.models import Schedule, WorkflowStatus
 from django_durable.schedules.firing import Scheduler
@@ -96,3 +98,43 @@ def test_later_occurrences_wait_behind_a_backfill_that_has_given_some_their_runs
     catch_up()
     advance(DAY)
     assert seen == list_days(3, 3, 2, 2, 1, 1, 0, 0)
+
+
+@pytest.mark.parametrize("verb", ["resume", "rewind", "fork", "again"])
+@pytest.mark.parametrize("options", ["arguments", "key"])
+def test_an_occurrence_that_starts_again_waits_for_an_unfinished_duplicate(
+    declare, admin_client, options, verb
+):
+    declare(**OPTIONS[options])
+    assert schedules.backfill("daily", *list_days(2, 1)) == 1
+    occurrence = WorkflowStatus.objects.get().pk
+    control.cancel(occurrence)
+    invoice.enqueue(account=7)
+    drain()
+    if verb == "again":
+        assert run_again(admin_client, occurrence, 7).status_code == 302
+    else:
+        getattr(control, verb)(occurrence)
+    drain()
+    assert seen == [None]
+    advance(DAY)
+    assert seen == [None, None, *list_days(2, 2)]
+
+
+@pytest.mark.parametrize("account", [7, 8])
+@pytest.mark.parametrize("position", [0, 1])
+@pytest.mark.parametrize("options", ["arguments", "key", "follow"])
+def test_an_edited_occurrence_waits_only_for_runs_with_its_new_arguments(
+    declare, admin_client, options, position, account
+):
+    declare(**OPTIONS[options])
+    backfill()
+    occurrence = WorkflowStatus.objects.order_by("pk")[position]
+    assert run_again(admin_client, occurrence.pk, account).status_code == 302
+    drain()
+    assert len(seen) == (1 if account == 7 else 2)
+
+
+def run_again(client, run, account):
+    address = reverse("admin:durable_workflowstatus_again", args=[run])
+    return client.post(address, {"arguments": json.dumps({"args": [account], "kwargs": {}})})
