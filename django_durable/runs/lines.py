@@ -1,4 +1,4 @@
-"""Finds the limit keys whose ordered runs wait behind one that makes no progress."""
+"""Finds the limit keys and the schedules whose runs wait behind one that makes no progress."""
 
 from __future__ import annotations
 
@@ -15,23 +15,34 @@ MAX_LINES = 10  # how many are returned; an outage of one service may hold up th
 
 
 class StuckLine(NamedTuple):
-    key: str
+    key: str  # the limit key, or the name of the schedule
     head: str  # the id of the run that has the turn
     cause: str  # the id of the run that makes no progress: the head, or one that the head waits for
     stuck_for: timedelta
     waiting: int  # how many runs are behind the head
+    is_schedule: bool
 
     def __str__(self) -> str:
-        text = _("The ordered runs of key '%(key)s' have been stuck behind run '%(id)s' for %(time)s.")
+        if self.is_schedule:
+            text = _("The runs of schedule '%(key)s' have been stuck behind run '%(id)s' for %(time)s.")
+        else:
+            text = _("The ordered runs of key '%(key)s' have been stuck behind run '%(id)s' for %(time)s.")
         return text % {"key": self.key, "id": self.head, "time": in_whole_units(self.stuck_for)}
 
 
-def find_stuck_lines(using: str, patience: timedelta, most: int = 10_000) -> list[StuckLine]:
+def find_stuck_lines(
+    using: str, patience: timedelta, most: int = 10_000, *, of_schedules: bool = False
+) -> list[StuckLine]:
     """Return the lines that have been stuck the longest, among the first `most` keys that have waiting runs.
 
     A run that has failed or snoozed holds its line up at once, and one that is queued or running after
-    `patience`. Pauses, delays and other intended waits don't count.
+    `patience`. Pauses, delays and other intended waits don't count. With `of_schedules`, look at the
+    occurrences of unique jobs instead of ordered runs.
     """
     paused = list_paused_names(read_pauses(using)) or None
     params = {"most": most, "lines": MAX_LINES, "patience": min(patience, LONGEST_DURATION), "paused": paused}
-    return [StuckLine(*row) for row in statements.fetch("select_stuck_lines", params, using)]
+    params["prefix"] = "deduplication " if of_schedules else "limit "
+    return [
+        StuckLine(*row, is_schedule=of_schedules)
+        for row in statements.fetch("select_stuck_lines", params, using)
+    ]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from io import StringIO
 
 import pytest
@@ -12,7 +12,7 @@ from django.core.management import CommandError, call_command
 from django.db import connection
 from django.db.models import F
 
-from django_durable import Snooze, Status, control, gather, health, recv, sleep, step, workflow
+from django_durable import Snooze, Status, control, gather, health, recv, schedules, sleep, step, workflow
 from django_durable.database import sql
 from django_durable.health.survey import Survey
 from django_durable.metrics import Fleet
@@ -233,6 +233,22 @@ def test_a_long_line_is_fine_as_long_as_it_moves():
     assert [run.status for run in runs[3:]] == [Status.FAILED, Status.WAITING, Status.DELAYED]
 
 
+def test_a_schedule_whose_occurrences_pile_up_is_named_but_a_run_that_follows_is_not():
+    job = declare(lambda: post(), schedulable=True)
+    schedules.set("daily", job.using(deduplication_id="daily"), every=DAY, catch_up="all")
+    now = datetime.now(UTC)
+    assert schedules.backfill("daily", now - timedelta(days=3), now) == 3
+    for _ in range(2):
+        job.using(deduplication_id="other", on_duplicate="follow").enqueue()
+        drain()
+    assert list_stuck() == []
+    age(601)
+    drain()
+    [problem] = list_stuck()
+    assert "the runs of schedule 'daily' have been stuck behind run 'sched-" in problem
+    assert Survey("default").stuck_lines == []
+
+
 def test_the_lines_that_have_been_stuck_the_longest_are_named():
     head = declare(lambda: post())
     keys = [f"endpoint:{number}" for number in range(MAX_LINES + 2, 0, -1)]
@@ -248,7 +264,7 @@ def test_the_search_reads_a_bounded_number_of_rows(keys):
     deliver.enqueue_many([((number % keys,), {}) for number in range(1000)])
     while pass_turns("default"):
         pass
-    params = {"most": 20, "lines": 10, "patience": timedelta(0), "paused": None}
+    params = {"most": 20, "lines": 10, "patience": timedelta(0), "paused": None, "prefix": "limit "}
     with connection.cursor() as cursor:
         cursor.execute(sql.load("set_plans_and_timeouts"))
         cursor.execute(sql.load("set_sorts_forbidden"))

@@ -1,12 +1,13 @@
--- Find the limit keys whose ordered runs wait behind a run that makes no progress. See runs/lines.py and ADR 0011.
+-- Find the runs that wait for their turn behind one that makes no progress. See runs/lines.py and ADR 0011.
+-- If `prefix` is 'limit ', these are ordered runs. If it is 'deduplication ', they are the occurrences of schedules.
 -- It examines the first `most` keys that have a waiting run, with a few seeks each, however long their lines are.
 --   indexes    durable_turn_order, durable_workflow_status_pkey, durable_children, durable_step_output_pkey
 --   planner    no sorts
 --   locks      nothing
---   returns    the fields of runs.lines.StuckLine, for the `lines` keys that have been stuck the longest
+--   returns    the first fields of runs.lines.StuckLine, for the `lines` keys that have been stuck the longest
 WITH RECURSIVE next_runs AS (
-    -- The first waiting run of each key. The keys of runs with ordered=True start with 'limit '.
-    SELECT 'limit ' AS key, NULL AS workflow_id, 0 AS place
+    -- The first waiting run of each key.
+    SELECT %(prefix)s::text AS key, NULL AS workflow_id, 0 AS place
     UNION ALL
     SELECT next.key, next.workflow_id, next_runs.place + 1
     FROM next_runs
@@ -15,20 +16,24 @@ WITH RECURSIVE next_runs AS (
         WHERE t.key > next_runs.key AND t.state <> 'left' AND t.state = 'waiting'
         ORDER BY t.key, t.state, t.position LIMIT 1
     ) AS next
-    WHERE next_runs.place < %(most)s
+    WHERE next_runs.place < %(most)s AND next_runs.key ^@ %(prefix)s::text
 ), lines AS MATERIALIZED (
     -- The lines whose next run is due, with the run that has the turn.
-    SELECT next_runs.key, head.workflow_id AS head, head.granted_at, next.updated_at AS waiting_since
+    SELECT next_runs.key, next.name, head.workflow_id AS head, head.granted_at, next.updated_at AS waiting_since
     FROM next_runs
-    CROSS JOIN LATERAL (SELECT w.delay_until, w.updated_at {{run_by_id next_runs.workflow_id}} LIMIT 1) AS next
+    CROSS JOIN LATERAL (
+        SELECT w.delay_until, w.updated_at,
+            CASE WHEN next_runs.key ^@ 'limit ' THEN substr(next_runs.key, 7) ELSE w.schedule_name END AS name
+        {{run_by_id next_runs.workflow_id}} LIMIT 1
+    ) AS next
     CROSS JOIN LATERAL (
         SELECT t.workflow_id, t.granted_at FROM durable_turn AS t
         WHERE t.key = next_runs.key AND t.state <> 'left' AND t.state = 'current'
         ORDER BY t.position LIMIT 1
     ) AS head
-    WHERE next_runs.key ^@ 'limit ' AND next.delay_until = {{awaiting_turn}}
+    WHERE next_runs.key ^@ %(prefix)s::text AND next.name IS NOT NULL AND next.delay_until = {{awaiting_turn}}
 ), stuck AS (
-    SELECT lines.key, lines.head, cause.id AS cause, cause.since
+    SELECT lines.key, lines.name, lines.head, cause.id AS cause, cause.since
     FROM lines
     CROSS JOIN LATERAL (
         -- The run that has the turn, and the runs that it waits for. The limit also ends a cycle.
@@ -97,7 +102,7 @@ WITH RECURSIVE next_runs AS (
     ORDER BY cause.since, lines.key
     LIMIT %(lines)s
 )
-SELECT substr(stuck.key, 7), stuck.head, stuck.cause, statement_timestamp() - stuck.since, (
+SELECT stuck.name, stuck.head, stuck.cause, statement_timestamp() - stuck.since, (
     SELECT count(*)
     FROM (
         SELECT FROM durable_turn AS t WHERE t.key = stuck.key AND t.state <> 'left' AND t.state = 'waiting' LIMIT %(most)s
