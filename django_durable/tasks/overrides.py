@@ -14,7 +14,7 @@ from asgiref.sync import sync_to_async
 from django.db import transaction
 
 from django_durable.core.bulk_calls import map_calls
-from django_durable.database import routing
+from django_durable.database import routing, tenants
 from django_durable.exceptions import NeedsStep
 from django_durable.registry import Call
 from django_durable.tasks.contract import AnyTask
@@ -24,7 +24,7 @@ from django_durable.workflows.runtime.refusals import refuse
 
 
 def aenqueue(backend: Any, task: AnyTask, args: Sequence[Any], kwargs: dict[str, Any]) -> Any:
-    return sync_to_async(backend.enqueue)(task, args, kwargs)
+    return sync_to_async(tenants.bind_loop_tenants(backend.enqueue))(task, args, kwargs)
 
 
 def enqueue_calls(backend: Any, task: AnyTask, calls: Sequence[Call]) -> Any:
@@ -33,7 +33,7 @@ def enqueue_calls(backend: Any, task: AnyTask, calls: Sequence[Call]) -> Any:
 
 
 def aenqueue_calls(backend: Any, task: AnyTask, calls: Sequence[Call]) -> Any:
-    return sync_to_async(backend.enqueue_calls)(task, calls)
+    return sync_to_async(tenants.bind_loop_tenants(backend.enqueue_calls))(task, calls)
 
 
 def route_through_enqueue(cls: type) -> None:

@@ -15,7 +15,7 @@ from django.db import connection
 from django_tenants.utils import schema_context
 
 from django_durable import step, workflow
-from django_durable.tasks import task
+from django_durable.tasks import DurableBackend, task
 from django_durable.testing import advance
 
 SCHEMAS = ["acme", "globex", "public"]
@@ -31,6 +31,10 @@ def export(number):
 @task(unique=True)
 def bill(number):
     return connection.schema_name
+
+class Audited(DurableBackend):
+    def enqueue(self, task, args, kwargs):
+        return super().enqueue(task, args, kwargs)
 
 @task(max_attempts=2, takes_context=True)
 def export_all(context):
@@ -69,16 +73,44 @@ def test_calls_merge_within_a_tenant_and_never_across_tenants(shop):
 keyed = lambda key, policy: export.using(deduplication_id=key, on_duplicate=policy)
 jobs = [bill, keyed("k" * 250, "return_existing"), keyed("f", "follow"), keyed("r", "replace")]
 jobs += [bill.using(on_duplicate="follow", unique="{number}"), export.debounce("d", 1)]
-runs, listed = [], []
+runs, listed, earlier = [], [], {run.id for run in control.list_workflows(limit=None)}
 for schema in SCHEMAS:
     with schema_context(schema):
         runs += [(schema, [job.enqueue(7).id for _ in range(2)][-1]) for job in jobs]
         listed.append(len(control.list_workflows(deduplication_id="f")))
 advance(5)
 results = {retrieve(run).result_now == schema for schema, run in runs}
-report([list(results), listed, control.counts(status="succeeded")["SUCCESS"] == len(runs)])
+succeeded = {run.id for run in control.list_workflows(status="succeeded", limit=None)} - earlier
+report([list(results), listed, len(succeeded), len(runs)])
 """
-    assert run(shop, source) == [[True], [1, 1, 1], True]
+    assert run(shop, source) == [[True], [1, 1, 1], 18, 18]
+
+
+def test_only_a_duplicate_of_its_own_tenant_keeps_a_run_from_starting_again(shop):
+    source = """
+from django_durable.exceptions import TransitionRefused
+
+def enqueue(schema):
+    with schema_context(schema):
+        first, second = bill.enqueue_many([((8,), {})] * 2)
+    assert first.id == second.id
+    return first.id
+
+[cancelled] = control.cancel(enqueue("acme"))
+others = [enqueue("globex"), enqueue("public")]
+[copy] = control.fork(cancelled)
+seen = [enqueue("acme") == copy]
+try:
+    control.resume(cancelled)
+except TransitionRefused as error:
+    seen.append(copy in str(error))
+advance(5)
+control.resume(cancelled)
+seen.append(enqueue("acme") == cancelled)
+advance(5)
+report(seen + [retrieve(run).result_now for run in (cancelled, copy, *others)])
+"""
+    assert run(shop, source) == [True, True, True, "acme", "acme", "globex", "public"]
 
 
 @pytest.mark.parametrize(("first", "second"), [("acme", "globex"), ("acme", "public"), ("public", "acme")])
@@ -106,3 +138,21 @@ advance(60)
 report(sorted(retrieve(child).result_now for child in control.list_workflows(parent=parent.id)))
 """
     assert run(shop, source) == ["acme", "globex", "public"]
+
+
+def test_a_backend_that_overrides_enqueue_gets_the_tenant_of_async_code(shop):
+    source = """
+from asgiref.sync import async_to_sync
+from django.test import override_settings
+
+async def enqueue():
+    with schema_context("globex"):
+        return [await bill.aenqueue(1), *await bill.aenqueue_many([((2,), {})])]
+
+with override_settings(TASKS={"default": {"BACKEND": "app.workflows.Audited"}}):
+    with schema_context("acme"):
+        runs = async_to_sync(enqueue)()
+    advance(5)
+report([retrieve(each.id).result_now for each in runs])
+"""
+    assert run(shop, source) == ["globex", "globex"]
