@@ -59,7 +59,10 @@ masked_errors: ContextVar[MaskedErrors | None] = ContextVar("durable_masked_erro
 def _quotes(text: str, message: str) -> bool:
     """Return whether the text contains an error's message, at least up to its first mask."""
     opening = message.partition(HIDDEN)[0]
-    return opening in text if " " in opening else bool(opening) and SIGN in message and message in text
+    if " " in opening:
+        return opening in text
+    is_more_than_mask = " " in message or (bool(opening) and SIGN in message)
+    return is_more_than_mask and message.replace(SIGN, "") in text.replace(SIGN, "")
 
 
 def _iter_texts(value: Any) -> Iterator[str]:

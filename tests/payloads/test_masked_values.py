@@ -61,6 +61,17 @@ class ClientError(Exception):
         return f"no answer from {self.request.url} to {self.request.body}"
 
 
+class Expired(Rejected):
+    def __str__(self):
+        return f"{self.details['token']} has expired"
+
+
+class Unreachable(Exception):
+    def __init__(self, request):
+        self.request, self.message = request, f"{request.url} is unreachable"
+        super().__init__(self.message)
+
+
 @dataclass
 class Page:
     cursor: str
@@ -85,6 +96,8 @@ ERRORS = {
     "httpx": from_httpx,
     "dict": lambda: Rejected({"page_token": "page-17", "card": "********"}),
     "own message": lambda: ClientError(from_requests().request),
+    "mask first": lambda: Expired({"token": TOKEN}),
+    "URL first": lambda: Unreachable(from_requests().request),
     "group": lambda: ExceptionGroup("both failed", [from_requests(), ERRORS["dict"]()]),
     "attempts": lambda: StepRetriesExhausted("pull", [ERRORS["dict"]()]),
 }
@@ -149,6 +162,8 @@ def assert_refused(run, match="masked value"):
         ("httpx", lambda error: error.request.url.params["cursor"]),
         ("httpx", lambda error: str(error).split("'")[3]),
         ("own message", lambda error: error.request.url),
+        ("mask first", lambda error: error.details["token"]),
+        ("URL first", lambda error: error.request.url),
         ("group", lambda error: error.exceptions[0].request.url),
         ("attempts", lambda error: error.errors[-1].details["page_token"]),
     ],
@@ -226,7 +241,7 @@ def test_a_step_that_is_given_the_error_cannot_write_a_masked_value_to_a_row():
 @pytest.mark.parametrize("kind", ERRORS)
 def test_a_failure_can_be_reported_before_and_after_a_wait(kind):
     def report(error):
-        texts = [str(error), f"Failed: {error!r}"]
+        texts = [str(error), f"Failed: {error!r}", getattr(error, "message", "")]
         save(error)
         save([*texts, str(error)[:70], "********", "card ********1234", "https://shop.example/?k=********"])
         sleep(60)
