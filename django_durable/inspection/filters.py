@@ -16,9 +16,9 @@ from django.db.models import Count, Q, QuerySet, Value
 from django.db.models.functions import TruncDay, TruncHour
 
 from django_durable import discovery
-from django_durable.core.header_keys import BOUNCES_HEADER, FOLLOWS_HEADER
+from django_durable.core.header_keys import BEGUN_HEADER, BOUNCES_HEADER, FOLLOWS_HEADER
 from django_durable.core.options import Options
-from django_durable.core.states import ALL_STATUSES, RETRYING, find_status
+from django_durable.core.states import ALL_STATUSES, RETRYING, Status, find_status
 from django_durable.core.validators import check_aware_datetime, check_boolean, check_integer, invalid
 from django_durable.database import statements
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
@@ -29,7 +29,7 @@ from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.redaction import redacts
 from django_durable.payloads.row_keys import Rows, build_row_keys
-from django_durable.runs.refusals import STAND_IN
+from django_durable.runs.refusals import INTERRUPTIONS, STAND_IN
 from django_durable.runs.stats import WasInterrupted, has_status
 from django_durable.runs.tenant_keys import add_tenant
 from django_durable.workflows.calls.handle import AnyRun, get_run_ids, to_list
@@ -78,7 +78,8 @@ class Filters:
         is_top_level: Whether it is neither a child, an undo nor a failure handler.
         is_fork: Whether it is a copy of another run.
         is_debounced: Whether it was enqueued with `debounce()`.
-        was_interrupted: Whether a crash, a shutdown or an outage has ever cut it off.
+        was_interrupted: Whether a crash, a shutdown or an outage has ever cut it off. This also finds the
+            tasks with `at_most_once` that a filter would otherwise skip.
         newest_first: Whether to list the newest runs first. Defaults to `True`.
         offset: The number of runs to skip. Defaults to `0`.
         limit: The maximum number of runs to list, or `None` for all. Defaults to `100`.
@@ -189,12 +190,16 @@ COLUMNS = {
     "schedule": "schedule_name",
 }
 RUN_FILTERS = ("ids", "parent", "forked_from")
+# A task's activity doesn't show that only its process has died, or that it was cancelled halfway.
+ENDED_HALFWAY = Q(headers__has_key=BEGUN_HEADER) & reduce(
+    or_, map(has_error, INTERRUPTIONS), Q(status=Status.CANCELLED)
+)
 KINDS = {
     "has_parent": Q(parent__isnull=False),
     "is_top_level": Q(parent=None) & ~Q(headers__has_key=FOLLOWS_HEADER),
     "is_fork": Q(forked_from__isnull=False),
     "is_debounced": Q(headers__has_key=BOUNCES_HEADER),
-    "was_interrupted": Q(WasInterrupted("activity")),
+    "was_interrupted": Q(WasInterrupted("activity")) | ENDED_HALFWAY,
 }
 TIMESTAMPS = {"created": "created_at", "started": "started_at", "completed": "completed_at"}
 NO_RUNS = Q(pk__in=[])

@@ -22,6 +22,8 @@ from django_durable.registry import workflows
 STAND_IN = "django_durable.deleted"  # names the placeholder row of a deleted run that is still executing
 CONTINUING = frozenset({"retry", "resume", "resume_stopped", "rewind"})
 STARTING_OVER = frozenset({"fork", "again", "rewind"})
+# The errors with which a task that must not be repeated fails if it is cut off.
+INTERRUPTIONS = ("TaskInterrupted", "WorkerLostError", "StepProcessDied", "StepTimeout", "StepOutOfMemory")
 
 
 class Intent(NamedTuple):
@@ -265,6 +267,7 @@ def read_facts(
     """
     if storable := list(filter(statements.is_storable, ids)):
         params = {"starts_over": starts_over, "selection": SELECTION, "queue": queue}
+        params["interruptions"] = statements.text_array(INTERRUPTIONS)
         rows = statements.fetch("select_run_facts", {"ids": statements.text_array(storable), **params}, using)
         yield from map(RunFacts._make, rows)
 

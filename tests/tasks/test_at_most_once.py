@@ -178,6 +178,11 @@ class TestNaming:
         drain()
         assert (run.status, work.starts) == (Status.SUCCEEDED, 2)
 
+    def test_the_filter_also_finds_a_task_that_was_cancelled_after_it_had_begun(self, enqueue_as):
+        run, _work = cancel_while_running(enqueue_as)
+        fail_once(enqueue_as)[0].cancel()
+        assert control.resume(control.list_workflows(was_interrupted=True)) == [run.id]
+
     @pytest.mark.parametrize(("filters", "starts"), [("status=ERROR", 1), ("interrupted=1", 2)])
     def test_a_change_in_the_background_has_the_same_rule(
         self, admin_client, enqueue_as, monkeypatch, filters, starts

@@ -24,6 +24,7 @@ from django_durable.exceptions import StepProcessDied, StepTimeout
 from django_durable.testing import advance, crash_at, drain, fail_step, shift
 from tests.contrib.celery.project import Hooked, add, calls, echo, fail, total
 from tests.stages import usually_only
+from tests.support.commands import command
 from tests.support.crashes import die
 
 commits = pytest.mark.django_db(transaction=True)
@@ -424,6 +425,10 @@ def test_a_task_that_keeps_killing_its_worker_is_quarantined_early(task):
     assert calls == ["crash"] * 9 + ["refund"]
 
 
+def raise_error(error):
+    raise error
+
+
 def query_in_outage():
     lose_connection()
     connection.cursor().execute("SELECT 1")
@@ -458,8 +463,8 @@ def test_an_interrupted_task_is_repeated_only_by_a_manual_retry(task, options, d
     assert calls == ["charge", "refund", "charge", "ship"]
 
 
-def test_an_at_most_once_task_is_not_repeated_by_the_automatic_retry_of_its_parent(task):
-    @task(at_most_once=True)
+def test_an_interrupted_task_is_not_repeated_by_a_retry_of_its_parent(task):
+    @task()
     def charge():
         calls.append("charge")
         if len(calls) == 1:
@@ -473,8 +478,32 @@ def test_an_at_most_once_task_is_not_repeated_by_the_automatic_retry_of_its_pare
     advance(3600)
     assert (run.status, run.record.attempt, calls) == ("ERROR", 3, ["charge"])
     run.retry()
+    advance(3600)
+    assert (run.status, calls) == ("ERROR", ["charge"])
+    control.retry(control.list_workflows(was_interrupted=True))
+    run.retry()
     drain()
     assert (run.status, calls) == ("SUCCESS", ["charge", "charge"])
+
+
+@commits
+@pytest.mark.parametrize("disturb", [die, sys.exit, query_in_outage, partial(raise_error, DEATH)])
+def test_a_bulk_retry_repeats_an_interrupted_task_only_with_the_filter_for_such_runs(task, disturb):
+    @task(**LIMITED)
+    def charge():
+        calls.append("charge")
+        if len(calls) == 1:
+            disturb()
+
+    result = charge.delay()
+    drain()
+    assert "1 interrupted" in command("retry", "--status=failed")
+    assert control.list_workflows(ids=[result.id], was_interrupted=False) == []
+    drain()
+    assert calls == ["charge"]
+    command("retry", "--status=failed", "--interrupted")
+    drain()
+    assert (result.state, calls) == ("SUCCESS", ["charge", "charge"])
 
 
 @pytest.mark.parametrize("victim", ["worker", "process"])

@@ -45,9 +45,7 @@ SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows',
     CASE WHEN w.status = 'DELAYED' THEN {{has_changed_arguments}} END IS TRUE,
     CASE
         WHEN NOT w.headers ? 'begun' OR w.status = 'SUCCESS' THEN false
-        WHEN w.status = 'ERROR' THEN {{error_class}} IN (
-            'TaskInterrupted', 'WorkerLostError', 'StepProcessDied', 'StepTimeout', 'StepOutOfMemory'
-        )
+        WHEN w.status = 'ERROR' THEN {{error_class}} = ANY(%(interruptions)s::text[])
         ELSE true
     END,
     w.headers ? 'begun' AND w.status <> 'SUCCESS', w.headers ? 'task', w.headers #>> '{on_failure,name}',
