@@ -100,6 +100,7 @@ EXCEPTIONS = [
         CONTEXT,
         "A duplicate call that returns the existing run",
         "The run keeps the first call's options and context. Put what must differ into the key.",
+        label="language, time zone and other context, except the tenant of django-tenants",
     ),
     Cells(
         DROPPED,
