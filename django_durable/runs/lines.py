@@ -43,6 +43,5 @@ def find_stuck_lines(
     params = {"most": most, "lines": MAX_LINES, "patience": min(patience, LONGEST_DURATION), "paused": paused}
     params["prefix"] = "deduplication " if of_schedules else "limit "
     return [
-        StuckLine(*row, is_schedule=of_schedules)
-        for row in statements.fetch("select_stuck_lines", params, using)
+        StuckLine._make((*row, of_schedules)) for row in statements.fetch("select_stuck_lines", params, using)
     ]
