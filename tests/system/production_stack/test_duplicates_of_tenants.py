@@ -24,7 +24,7 @@ SCHEMAS = ["acme", "globex", "public"]
 def read_schema():
     return connection.schema_name
 
-@workflow
+@workflow(schedulable=True)
 def export(number):
     return read_schema()
 
@@ -156,3 +156,21 @@ with override_settings(TASKS={"default": {"BACKEND": "app.workflows.Audited"}}):
 report([retrieve(each.id).result_now for each in runs])
 """
     assert run(shop, source) == ["globex", "globex"]
+
+
+def test_a_tenant_cannot_set_a_schedule_that_would_run_in_the_public_schema(shop):
+    source = """
+from django_durable import schedules
+from django_durable.exceptions import InvalidSchedule
+
+schedules.set("yearly", export, cron="0 0 1 1 *", args=[1])
+errors = []
+for name in ("yearly", "own"):
+    try:
+        with schema_context("acme"):
+            schedules.set(name, export, cron="0 0 1 1 *", args=[2])
+    except InvalidSchedule as error:
+        errors.append("schema_context('public')" in str(error))
+report([errors, schedules.delete("own")])
+"""
+    assert run(shop, source) == [[True, True], False]
