@@ -25,13 +25,18 @@ def enable_loggers() -> None:
 
 def list_handlers(logger: logging.Logger) -> list[logging.Handler]:
     """Return the handlers that a logger's records reach, except for those that DEBUG has switched off."""
-    inherited = list_handlers(logger.parent) if logger.propagate and logger.parent else []
-    return [each for each in logger.handlers if not _is_switched_off(each)] + inherited
+    handlers = list(logger.handlers)
+    while logger.propagate and logger.parent:
+        logger = logger.parent
+        handlers += logger.handlers
+    return list(filter(_is_switched_on, handlers))
 
 
-def _is_switched_off(handler: logging.Handler) -> bool:
-    needs_debug = any(isinstance(each, RequireDebugTrue) for each in handler.filters)
-    return needs_debug and not settings.DEBUG
+def _is_switched_on(handler: logging.Handler) -> bool:
+    for each in handler.filters:
+        if isinstance(each, RequireDebugTrue):
+            return bool(settings.DEBUG)
+    return True
 
 
 def waits_for_mail(logger: logging.Logger) -> bool:
