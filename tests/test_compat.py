@@ -43,6 +43,14 @@ def test_get_interpreter_flags_includes_flags_from_the_command_line():
     assert "'-Wignore'" in output
 
 
+def test_fingerprint_environment_changes_with_a_variable(monkeypatch):
+    monkeypatch.setenv("SHOP_TOKEN", "one")
+    before = compat.fingerprint_environment()
+    assert {before} == {compat.fingerprint_environment()}
+    monkeypatch.setenv("SHOP_TOKEN", "two")
+    assert compat.fingerprint_environment() != before
+
+
 def test_get_thread_frames_gives_access_to_the_stack_of_the_current_thread():
     assert inspect.currentframe() in compat.walk_stack(compat.get_thread_frames()[threading.get_ident()])
 

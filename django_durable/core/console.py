@@ -32,7 +32,7 @@ class Lines:
 
 
 class Console(logging.StreamHandler[TextIO]):
-    """A `StreamHandler` that holds back a thread's lines during `writing_lines_together()`."""
+    """A `StreamHandler` that holds back a thread's routine lines during `writing_lines_together()`."""
 
     def emit(self, record: logging.LogRecord) -> None:
         if (held := _here.held) is None:
@@ -47,6 +47,8 @@ class Console(logging.StreamHandler[TextIO]):
         lines = held.get(self) or held.setdefault(self, Lines(record))
         lines.texts.append(text)
         lines.size += size
+        if record.levelno >= logging.WARNING:  # The next handler may hang, as when it sends a mail.
+            self.write(held.pop(self))
 
     def write(self, lines: Lines) -> None:
         self.acquire()

@@ -5,12 +5,20 @@ from __future__ import annotations
 import logging
 import sys
 import threading
+from contextlib import ExitStack
+from io import StringIO
+from logging.handlers import BufferingHandler
 
+import django
 import pytest
+from django.db import connection
 from django.test import TestCase
+from django.test.utils import CaptureQueriesContext
+from django.utils.log import AdminEmailHandler
 
 from django_durable import control, enqueue_by_name
 from django_durable.exceptions import WorkflowCancelled
+from django_durable.management import log_setup
 from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.waiting import until
@@ -145,3 +153,59 @@ def test_the_log_of_a_cancelled_task_names_its_run(jobs, caplog, ending):
         assert f"run '{result.id}' was cancelled" in caplog.text
         result.refresh()
         assert "''" not in result.errors[0].traceback
+
+
+@pytest.fixture
+def console(monkeypatch):
+    """Return a function that sets up the default log of `run_queues`, and returns its stream."""
+    with ExitStack() as undo:
+
+        def configure():
+            monkeypatch.setattr(logging.getLogger(), "handlers", [])  # pytest adds its own after the setup.
+            undo.callback(log_setup.configure(None, None, stream := StringIO()))
+            return stream
+
+        yield configure
+
+
+def test_a_failed_task_is_not_read_again_if_nothing_uses_the_signal(jobs, console, monkeypatch):
+    monkeypatch.delitem(sys.modules, "sentry_sdk", raising=False)
+    result = jobs.end.enqueue("unstorable")
+    with CaptureQueriesContext(connection) as unheard:
+        stream = console()
+        drain()
+    assert stream.getvalue().count(f"{result.id} failed: TypeError") == 1
+    jobs.end.enqueue("unstorable")
+    with CaptureQueriesContext(connection) as logged:
+        logging.getLogger().addHandler(handler := BufferingHandler(100))
+        drain()
+    [error] = [record.exc_info[0] for record in handler.buffer if "state=FAILED" in record.getMessage()]
+    assert error is TypeError
+    assert [count_row_reads(unheard), count_row_reads(logged)] == [0, 1]
+
+
+def count_row_reads(queries):
+    return sum('"durable_workflow_status"."failed_attempts"' in query["sql"] for query in queries)
+
+
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("name", ["django_durable", contract.task_logger.name])
+def test_the_mail_about_a_failed_task_is_not_sent_by_the_thread_that_writes_results(
+    jobs, console, settings, monkeypatch, name
+):
+    threads = []
+    settings.ADMINS = ["ann@example.com"] if django.VERSION >= (6, 0) else [("Ann", "ann@example.com")]
+    console()
+    handler = AdminEmailHandler()
+    handler.setLevel(logging.ERROR)
+    monkeypatch.setattr(handler, "emit", lambda record: threads.append(threading.current_thread().name))
+    monkeypatch.setattr(logging.getLogger(name), "handlers", [handler])
+    jobs.end.enqueue("unstorable")
+    worker = BackgroundWorker()
+    worker.start()
+    try:
+        until(lambda: threads)
+    finally:
+        worker.stop()
+    assert len(threads) == 1
+    assert "poller" not in threads[0]

@@ -47,3 +47,16 @@ def test_a_task_receives_its_task_context_even_if_the_log_level_is_error(jobs, c
     drain()
     result.refresh()
     assert (result.status, result.attempts) == ("SUCCESSFUL", 2)
+
+
+def test_a_receiver_may_query_the_database_when_an_async_task_starts(jobs):
+    statuses = []
+
+    def receive(task_result, **kwargs):
+        statuses.append(task_result.task.get_result(task_result.id).status)
+
+    jobs.end_async.enqueue("return")
+    contract.task_started.connect(receive)
+    drain()
+    contract.task_started.disconnect(receive)
+    assert statuses == ["RUNNING"]
