@@ -12,6 +12,7 @@ BENCHMARKS = (
     "admin",
     "agents",
     "backfill",
+    "breadth",
     "celery",
     "children",
     "claim",
@@ -73,6 +74,8 @@ def run(given: argparse.Namespace) -> None:
         sizes["scripted"] = True
     if given.benchmark == "ordinary":
         sizes = {"rounds": given.rounds, "scale": given.scale, "one_core": given.one_core}
+    if given.benchmark == "breadth":
+        sizes = {"rounds": given.rounds, "scale": given.scale, "against": given.against}
     if given.benchmark == "celery":
         sizes = {"round_trip": given.round_trip, "rounds": given.rounds, "against": given.against}
     benchmark.run(given.quick, tuple(given.only), **sizes).write(given.json)
@@ -82,7 +85,7 @@ def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tests.benchmarks", description=__doc__)
     parser.add_argument("benchmark", choices=BENCHMARKS)
     parser.add_argument(
-        "only", nargs="*", help="names of data sets, loads or sides; all of them if none is given"
+        "only", nargs="*", help="names of data sets, features, loads or sides; all of them if none is given"
     )
     parser.add_argument("--quick", action="store_true", help="small sizes, few rounds: minutes, not an hour")
     parser.add_argument(
@@ -98,16 +101,19 @@ def arguments() -> argparse.Namespace:
         action="append",
         default=[],
         metavar="BASELINE",
-        help="celery and shapes only: compare with a commit; shapes also takes several, dbos and pgqueuer",
+        help="breadth, celery and shapes only: compare with a commit; shapes also with dbos and pgqueuer",
     )
     parser.add_argument(
-        "--scale", type=float, default=1.0, help="ordinary and shapes only: multiply the sizes of the loads"
+        "--scale",
+        type=float,
+        default=1.0,
+        help="breadth, ordinary and shapes only: multiply the sizes of the loads",
     )
     parser.add_argument(
         "--rounds",
         type=int,
         default=3,
-        help="celery, ordinary and shapes only: report the median of this many",
+        help="breadth, celery, ordinary and shapes only: report the median of this many",
     )
     parser.add_argument(
         "--one-core", action="store_true", help="ordinary only: confine each worker to one core (Linux)"
@@ -124,8 +130,8 @@ def arguments() -> argparse.Namespace:
     given = parser.parse_intermixed_args()
     if given.scale <= 0 or given.rounds < 1:
         parser.error("--scale and --rounds must be positive")
-    if given.benchmark != "shapes" and len(given.against) > (given.benchmark == "celery"):
-        parser.error("only celery and shapes take --against, and celery only once")
+    if given.benchmark != "shapes" and len(given.against) > (given.benchmark in ("breadth", "celery")):
+        parser.error("only breadth, celery and shapes take --against, and only shapes more than once")
     if not 0 <= given.round_trip <= 1000:
         parser.error("--round-trip must be between 0 and 1000 milliseconds")
     if given.round_trip and given.benchmark not in ACCEPT_ROUND_TRIP:

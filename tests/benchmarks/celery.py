@@ -29,6 +29,8 @@ from tests.benchmarks.shapes import ROOT, get_baseline
 LOADS = {
     "query": "tasks/s",  # one ORM query
     "threads": "tasks/s",  # the same, in the pool of threads
+    "native": "tasks/s",  # the same, but on our side as a Django task on a worker with its default options
+    "native-2": "tasks/s",  # that worker with two processes
     "limit": "tasks/s",  # one query, with a time limit for all tasks
     "mail": "tasks/s",  # a query, a template and a mail, with that limit
     "cpu": "tasks/s",  # about 10 ms of Python
@@ -91,7 +93,7 @@ class Side:
     """A client process with its own database and worker. It uses the adapter unless `redis` is a URL."""
 
     def __init__(self, stack: ExitStack, load: str, label: str, redis: str = "", source: Path = ROOT) -> None:
-        self.name = f"{load}_on_{label}"
+        self.name = f"{load}_on_{label}".replace("-", "_")
         self.rounds: list[dict[str, float]] = []
         self.cursor = stack.enter_context(connection.cursor())
         template = connection.settings_dict["NAME"] if source == ROOT else "template1"

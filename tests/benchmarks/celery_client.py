@@ -19,12 +19,14 @@ import psutil
 from celery import chain, chord
 from django.core.management import call_command
 from django.db import connection
+from django.utils.module_loading import import_string
 
 from tests.benchmarks import celery_project as project
-from tests.benchmarks.celery_project import LINE_LENGTH, LOAD, LOG
+from tests.benchmarks.celery_project import IS_NATIVE, LINE_LENGTH, LOAD, LOG
 from tests.benchmarks.crew import log_file
 
-CONCURRENCY = 4
+PROCESSES = 2 if LOAD == "native-2" else 1  # of a worker for native tasks, with ten slots each by default
+CONCURRENCY = 10 * PROCESSES if IS_NATIVE else 4
 PATIENCE = 90  # seconds
 WARM_UP_TASKS = 50
 TASK = {"mail": project.mail, "cpu": project.cpu}.get(LOAD, project.query)
@@ -41,6 +43,8 @@ def running_worker():
     if project.REDIS:
         command = ["celery", f"--app={project.__name__}", "worker", f"--concurrency={CONCURRENCY}"]
         command += ["--without-mingle", "--without-gossip", "--without-heartbeat"]
+    elif IS_NATIVE:
+        command = ["django", "run_queues", f"--processes={PROCESSES}"]
     else:
         command = ["django", "run_queues", f"--slots={CONCURRENCY}", "--preload"]
     environment = os.environ | {"C_FORCE_ROOT": "1", "PGAPPNAME": "worker"}
@@ -54,6 +58,13 @@ def running_worker():
         finally:
             if worker.poll() is None:
                 worker.terminate()
+
+
+def enqueue(task, *args):
+    """Send a Celery task, or on the native side the Django task of the same name."""
+    if IS_NATIVE:
+        return import_string(f"tests.benchmarks.native_tasks.tasks.{task.__name__}").enqueue(*args)
+    return task.delay(*args)
 
 
 def wait_for_lines(worker, path, count):
@@ -71,7 +82,7 @@ def blocked(worker):
     gate.touch()
     try:
         for _ in range(CONCURRENCY):
-            project.block.delay(str(gate))
+            enqueue(project.block, str(gate))
         wait_for_lines(worker, gate, CONCURRENCY)
         yield
         assert LOG.stat().st_size == size, f"More than {CONCURRENCY} tasks ran at once."
@@ -111,7 +122,7 @@ def send(first):
         return chain(TASK.s(first), *(TASK.s() for _ in range(first, last))).delay()
     if LOAD == "chord":
         return chord([TASK.s(number) for number in range(first, last)])(project.collect.s(first, last))
-    return TASK.delay(first)
+    return enqueue(TASK, first)
 
 
 def check_result(first, result):

@@ -14,6 +14,7 @@ from django.template.loader import render_to_string
 
 ADAPTER = "django_durable.contrib.celery"
 LOAD, REDIS = os.environ["BENCH_LOAD"], os.environ["BENCH_REDIS"]
+IS_NATIVE = LOAD.startswith("native") and not REDIS
 LOG = Path(os.environ["BENCH_FOLDER"], "log")  # has a line for each task that has run
 LINE_LENGTH = 32
 RECEIPT = """
@@ -37,6 +38,9 @@ TIME_ZONE = "UTC"
 CELERY_WORKER_POOL = "threads" if LOAD == "threads" else "prefork"
 if REDIS:
     CELERY_BROKER_URL = REDIS
+elif IS_NATIVE:
+    INSTALLED_APPS += ["django_durable", "tests.benchmarks.native_tasks"]
+    TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 else:
     INSTALLED_APPS += ["django_durable", ADAPTER]
     CELERY_BROKER_TRANSPORT = f"{ADAPTER}.transport:Transport"
@@ -61,17 +65,25 @@ def get_customers():
     return apps.get_model("auth.Group").objects
 
 
-@app.task(ignore_result=True)
-def block(gate):
+def wait_at(gate):
     log(0, gate)
     while os.path.exists(gate):
         time.sleep(0.01)
 
 
-@app.task
-def query(number):
+def load_customer(number):
     get_customers().get(pk=1)
     return log(number)
+
+
+@app.task(ignore_result=True)
+def block(gate):
+    wait_at(gate)
+
+
+@app.task
+def query(number):
+    return load_customer(number)
 
 
 @app.task

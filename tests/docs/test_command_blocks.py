@@ -34,6 +34,8 @@ from django_durable.worker.options import build_options
 from django_durable.worker.supervisor import GRACE
 from example_project.database import database
 from tests.benchmarks.__main__ import arguments as benchmark_arguments
+from tests.benchmarks.breadth import FEATURES
+from tests.benchmarks.celery import LOADS as CELERY_LOADS
 from tests.benchmarks.data_sets import DATA_SETS
 from tests.benchmarks.fleet import LOADS as FLEET_LOADS
 from tests.benchmarks.ordinary.sides import SIDES
@@ -289,7 +291,7 @@ def test_the_documented_benchmark_commands_are_valid(monkeypatch):
     for words in map(words_of, commands_to_run("docs/benchmarks.md")):
         assert words[:3] == ["python", "-m", "tests.benchmarks"]
         monkeypatch.setattr(sys, "argv", words[2:])
-        names = {*LOADS, *FLEET_LOADS, *SIDES, *(data_set.name for data_set in DATA_SETS)}
+        names = {*LOADS, *CELERY_LOADS, *FLEET_LOADS, *FEATURES, *SIDES, *(each.name for each in DATA_SETS)}
         assert set(benchmark_arguments().only) <= names
 
 

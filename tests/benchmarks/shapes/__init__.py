@@ -50,6 +50,7 @@ LOADS = {
     "enqueue": {"durable": 2_000, "pgqueuer": 2_000},
     "enqueue-many": {"durable": 20_000, "pgqueuer": 20_000},
     "pickup": {"durable": 40, "pgqueuer": 40},
+    "result": {"durable": 100},  # enqueue().result() on an idle worker
     "idle": {"durable": 20},  # seconds
     "trickle": {"durable": 10},  # seconds for each rate
 }

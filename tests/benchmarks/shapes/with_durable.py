@@ -233,6 +233,15 @@ def pickup(count: int) -> Result:
         return measures.measure_pickup(report_delay.enqueue, count)
 
 
+def wait_for_results(count: int) -> Result:
+    with start_workers(1):
+        empty.enqueue().result(60)  # This imports modules in both processes.
+        start_clock()
+        for _ in range(count):
+            empty.enqueue().result(60)
+        return stop_clock(count)
+
+
 def wake(count: int) -> Result:
     """Measure how late runs continue whose sleeps end 10 ms apart and are long enough to suspend them."""
     with start_workers(1):
@@ -306,6 +315,7 @@ LOADS: dict[str, Callable[[int], Result]] = {
     "enqueue": enqueue,
     "enqueue-many": enqueue_many,
     "pickup": pickup,
+    "result": wait_for_results,
     "idle": idle,
     "trickle": trickle,
 }
