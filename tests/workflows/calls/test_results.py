@@ -5,6 +5,7 @@ from __future__ import annotations
 import threading
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
+from unittest import mock
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -246,3 +247,21 @@ def test_a_step_cannot_wait_for_its_own_run(wait):
     drain()
     with pytest.raises(InvalidOption, match="its own result"):
         run.result()
+
+
+@pytest.mark.django_db(transaction=True)
+def test_result_polls_often_at_first_and_then_less_and_less():
+    run = echo.enqueue(1)
+    pauses = []
+
+    def sleep(seconds):
+        pauses.append(seconds)
+        if sum(pauses) > 2.5:
+            control.cancel(run.id)
+
+    with mock.patch("time.sleep", sleep), pytest.raises(WorkflowCancelled):
+        run.result()
+    assert pauses[:4] == [0.001] * 4
+    assert pauses == sorted(pauses)
+    assert pauses[-1] == 0.5
+    assert len(pauses) < 40
