@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import OrderedDict, deque
 from http import HTTPStatus
 from importlib import import_module
 
@@ -58,3 +59,10 @@ def test_a_subclass_of_a_string_or_number_becomes_plain_unless_it_can_be_stored(
     ((key, values),) = result.args[0].items()
     assert [key, *values] == ["name", "Required.", 0.5, 200]
     assert list(map(type, [key, *values])) == [str, str, float, HTTPStatus]
+
+
+def test_other_containers_are_converted_inside_plain_ones(echo):
+    value = [1, {"a": (None, b"text"), b"b": OrderedDict(c=deque([1.5, [True]]))}]
+    (stored,) = echo.enqueue(value).args
+    assert stored == [1, {"a": [None, "text"], "b": {"c": [1.5, [True]]}}]
+    assert type(stored[1]["b"]) is dict
