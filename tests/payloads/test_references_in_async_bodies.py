@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import pytest
 from asgiref.sync import async_to_sync
+from django.db import connection
 from django.test import override_settings
+from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status, aread_stream, arecv, send, step, workflow, write_stream
 from django_durable.exceptions import ReferenceLost
 from django_durable.payloads.lazy_instances import Reference
 from django_durable.tasks import task
-from tests.testapp.models import Ledger
+from tests.testapp.models import Ledger, Owner
 
 pytestmark = pytest.mark.django_db
 
@@ -22,6 +24,23 @@ with override_settings(TASKS=TASKS):
     @task
     async def read_in_a_task(entries):
         return entries[0].amount
+
+    @task
+    async def describe_all(rows):
+        return [describe(each) for each in rows]
+
+    @task
+    def read_around_an_update(entries):
+        first = entries[0].amount
+        Ledger.objects.update(amount=7)
+        return [first, entries[1].amount]
+
+
+def describe(row):
+    try:
+        return row.name if isinstance(row, Owner) else row.amount
+    except ReferenceLost:
+        return "lost"
 
 
 @pytest.fixture
@@ -141,3 +160,55 @@ def test_a_sync_workflow_fetches_no_row_before_its_first_use(drain, entry):
     drain()
     assert run.record.status == Status.SUCCESS
     assert seen == [True]
+
+
+def create_entries(count):
+    return Ledger.objects.bulk_create(Ledger(run_id="r", step=str(n), amount=n) for n in range(count))
+
+
+def count_fetches(queries):
+    return sum(f'"{Ledger._meta.db_table}"."amount"' in query["sql"] for query in queries)
+
+
+@override_settings(TASKS=TASKS)
+def test_an_async_task_gets_its_instances_with_one_query_for_each_model(drain):
+    entries, owners = create_entries(20), [Owner.objects.create(name=name) for name in "ab"]
+    result = describe_all.enqueue([owners[1], *reversed(entries), owners[0]])
+    with CaptureQueriesContext(connection) as queries:
+        drain()
+    result.refresh()
+    assert result.return_value == ["b", *reversed(range(20)), "a"]
+    assert count_fetches(queries) == 1
+
+
+@override_settings(TASKS=TASKS)
+def test_among_many_instances_only_the_deleted_one_is_lost(drain):
+    entries = create_entries(3)
+    result = describe_all.enqueue([*entries, entries[0]])
+    Ledger.objects.filter(pk=entries[1].pk).delete()
+    drain()
+    result.refresh()
+    assert result.return_value == [0, "lost", 2, 0]
+
+
+def test_async_code_gets_the_instances_of_a_result_with_one_query(drain):
+    @workflow(name="rows.many")
+    def body(entries):
+        return entries
+
+    async def read_amounts():
+        return [each.amount for each in await run.aresult()]
+
+    run = body.enqueue(create_entries(20))
+    drain()
+    with CaptureQueriesContext(connection) as queries:
+        assert async_to_sync(read_amounts)() == [*range(20)]
+    assert count_fetches(queries) == 1
+
+
+@override_settings(TASKS=TASKS)
+def test_a_sync_task_still_loads_each_row_at_its_first_use(drain):
+    result = read_around_an_update.enqueue(create_entries(2))
+    drain()
+    result.refresh()
+    assert result.return_value == [0, 7]

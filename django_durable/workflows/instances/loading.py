@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
-from contextlib import suppress
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from weakref import WeakValueDictionary
 
 from django_durable.database import tenants
 from django_durable.exceptions import PayloadUnreadable, ReferenceLost
-from django_durable.payloads.lazy_instances import Reference, get_loaded
+from django_durable.payloads.lazy_instances import Reference, get_loaded, unsealed
+from django_durable.payloads.model_references import collect_references
 from django_durable.payloads.model_rows import fetch_stored
 
 
@@ -67,6 +68,23 @@ def load_in_advance(references: Iterable[Reference]) -> None:
     """Fetch the rows for async code, which can't do so on first use, nor find out that one is gone."""
     for reference in load_rows(references):
         reference._fail_with(ReferenceLost(*reference._reference[:2]))
+
+
+def look_up_all(references: Sequence[Reference]) -> None:
+    """Fetch the rows of decoded instances for async code. An error waits until its instance is used."""
+    if len(references) > 1:
+        with unsealed():
+            load_rows(references)
+    for reference in references:  # Only those without a row send a query, and so get their own errors.
+        reference._look_up()
+
+
+@contextmanager
+def fetch_eagerly() -> Iterator[None]:
+    """When the block exits, fetch the rows of all lazy model instances that were decoded inside it."""
+    with collect_references() as references:
+        yield
+    look_up_all(references)
 
 
 def is_from_other_tenant(reference: Reference) -> bool:

@@ -24,8 +24,8 @@ from django_durable.database import tenants
 from django_durable.database.retry import remember_outage
 from django_durable.exceptions import ControlFlow, GivenUp
 from django_durable.payloads.lazy_instances import unsealed
-from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.runs.writes import Receipt
+from django_durable.workflows.instances.loading import fetch_eagerly
 from django_durable.workflows.replay.branches import shield_from_anyio
 from django_durable.workflows.replay.records import EndOfHistory
 from django_durable.workflows.replay.result_order import OnCancel
