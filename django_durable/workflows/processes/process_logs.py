@@ -51,8 +51,8 @@ def adopt_levels(levels: LogLevels, previous: LogLevels) -> None:
     A level counts as changed if it differs from `previous`, the levels that were copied last time.
     """
     for name, level in levels.loggers.items():
-        each = logging.getLogger(name)
-        if each.level != level and each.level == previous.loggers.get(name, logging.NOTSET):
+        old = previous.loggers.get(name, logging.NOTSET)
+        if level != old and (each := logging.getLogger(name)).level == old:
             each.setLevel(level)
     if compat.get_disabled_level() == previous.disabled:
         logging.disable(levels.disabled)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Iterator
-from pathlib import Path
 from typing import NamedTuple
 
 # Memory that is in use and that the kernel can't drop. Neither reserved addresses nor mapped files count.
@@ -20,8 +19,8 @@ class ProcessInfo(NamedTuple):
 
 
 def list_children(parent: int) -> Iterator[ProcessInfo]:
-    for file in _list_threads(parent):
-        for pid in map(int, _read(file / "children").split()):
+    for thread in _list_threads(parent):
+        for pid in map(int, _read(f"/proc/{parent}/task/{thread}/children").split()):
             if fields := _read(f"/proc/{pid}/stat").rpartition(b")")[2].split():
                 session, user_time, system_time = (int(fields[index]) for index in (3, 11, 12))
                 yield ProcessInfo(pid, session, user_time + system_time > 0)
@@ -62,9 +61,9 @@ def measure_resident_memory(pid: int) -> int:
     return peak if sys.platform == "darwin" else peak << 10
 
 
-def _list_threads(pid: int) -> list[Path]:
+def _list_threads(pid: int) -> list[str]:
     try:
-        return list(Path(f"/proc/{pid}/task").iterdir())
+        return os.listdir(f"/proc/{pid}/task")
     except OSError:
         return []
 
@@ -73,8 +72,9 @@ def _sum_fields(file: str, names: tuple[bytes, ...]) -> int:
     return sum(int(line.split()[1]) << 10 for line in _read(file).splitlines() if line.startswith(names))
 
 
-def _read(file: Path | str) -> bytes:
+def _read(path: str) -> bytes:
     try:
-        return Path(file).read_bytes()
+        with open(path, "rb", buffering=0) as file:  # In a new fork, pathlib costs most of a millisecond.
+            return file.read()
     except OSError:  # The process has just exited, or belongs to another user.
         return b""
