@@ -48,7 +48,19 @@ class DrainTests(TestCase):
         with CaptureQueriesContext(connection) as queries:
             drain()
         assert run.result() == 42
-        assert len(queries) <= 30
+        assert len(queries) <= 28
+
+    def test_the_tests_transaction_keeps_its_idle_timeout(self):
+        @step(name="show_timeout")
+        def show_timeout():
+            with connection.cursor() as cursor:
+                cursor.execute("SHOW idle_in_transaction_session_timeout")
+                return cursor.fetchone()[0]
+
+        before = show_timeout()
+        run = workflow(name="timeouts")(lambda: show_timeout()).enqueue()
+        drain()
+        assert run.result() == show_timeout() == before
 
     def test_drain_executes_ready_runs_and_the_runs_that_they_enqueue(self):
         @workflow(name="grows")
