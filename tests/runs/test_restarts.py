@@ -262,6 +262,15 @@ def test_a_restart_creates_a_queue_that_has_been_deleted(bids, restart):
     assert bids.placed == [1]
 
 
+def test_a_move_does_not_create_a_misspelt_queue(bids, caplog):
+    Queue.objects.set("exports", concurrency=1)
+    run = bids.fail()
+    control.retry(run)
+    control.resume(run, queue="exprots")
+    assert not Queue.objects.filter(name="exprots").exists()
+    assert "'exports'" in caplog.text
+
+
 @pytest.mark.parametrize("selection", [["--status=failed"], ["parent", "child"], ["child", "parent"]])
 def test_one_command_retries_a_child_only_once(selection, monkeypatch):
     from django_durable.management import arguments
