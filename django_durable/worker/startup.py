@@ -22,7 +22,6 @@ from django_durable.database import statements
 from django_durable.database.connections import try_connecting
 from django_durable.database.errors import ErrorKind, classify_error, is_misconfigured
 from django_durable.database.prepared import is_behind_pooler
-from django_durable.database.retry import is_in_transaction
 from django_durable.database.triggers import require_triggers
 from django_durable.exceptions.messages import first_line
 from django_durable.models import Queue, WorkflowStatus
@@ -94,8 +93,6 @@ def prepare_database(using: str) -> None:
     Raise ImproperlyConfigured if a problem can't be fixed automatically.
     """
     require_triggers(using)
-    if is_in_transaction(using):
-        return  # A test's transaction would keep the locks that the worker needs to do this itself.
     try:
         repair_worker_databases(using)
         sync_limits(using)
