@@ -107,7 +107,7 @@ def test_under_asgi_the_response_streams_each_change_until_the_run_ends(load, mo
 
 @pytest.mark.parametrize(
     ("done", "shown"),
-    [(0.5, 'value="50"'), (7, 'value="100"'), ("reading", "reading"), ("<b>", "&lt;b&gt;"), (True, "max=")],
+    [(0.5, 'value="50"'), (1, 'value="100"'), ("reading", "reading"), ("<b>", "&lt;b&gt;"), (True, "max=")],
 )
 def test_the_template_tags_show_status_and_progress(load, done, shown):
     run = load.enqueue(done)

@@ -206,8 +206,11 @@ class LengthField(forms.DurationField):
     def to_python(self, value: Any) -> timedelta | None:
         if value in self.empty_values:
             return None
+        if isinstance(value, timedelta):
+            return value
+        text = str(value).strip()
         try:
-            return value if isinstance(value, timedelta) else read(str(value))
+            return -read(text[1:]) if text.startswith("-") else read(text)
         except InvalidOption as fault:
             raise ValidationError(f"{capfirst(str(fault))}.") from None
 

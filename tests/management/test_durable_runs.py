@@ -103,7 +103,7 @@ def test_the_dry_run_of_a_cancel_names_the_failure_handlers_that_would_start():
     @workflow(on_failure=decline)
     def buy(): ...
 
-    buy.enqueue_many([(), ()])
+    buy.enqueue_many([((), {})] * 2)
     assert "2 runs will start their failure handlers" in command("cancel", "--status", "queued", "--dry-run")
 
 

@@ -38,7 +38,7 @@ def deliver(settings):
     settings.DURABLE = {"QUEUES": {"exports": {}, "search": {}, "a,b": {}}}
     for name in settings.DURABLE["QUEUES"]:
         Queue.objects.get_or_create(name=name)
-    return workflow(name="shop.workflows.deliver")(lambda: None)
+    return workflow(name="shop.workflows.courier")(lambda: None)
 
 
 @pytest.mark.parametrize("given", ["exports,search", "exports, search,", ["exports", "search,exports"]])
@@ -69,8 +69,11 @@ def test_a_worker_warns_about_an_excluded_queue_that_does_not_exist(deliver, cap
 @pytest.mark.parametrize(
     ("filters", "meant"),
     [
-        (["--name", "deliver"], "shop.workflows.deliver"),
-        (["--name", "shop.workflows.deliver", "--name", "shop.workflows.delvier"], "shop.workflows.deliver"),
+        (["--name", "courier"], "shop.workflows.courier"),
+        (
+            ["--name", "shop.workflows.courier", "--name", "shop.workflows.corier"],
+            "shop.workflows.courier",
+        ),
         (["--queue", "default,exprots"], "exports"),
     ],
 )
@@ -94,9 +97,9 @@ def test_the_runs_of_removed_code_can_still_be_selected(deliver):
 
 
 def test_the_api_and_the_admin_suggest_the_closest_name(deliver, caplog, admin_client):
-    assert control.list_workflows(name="deliver") == []
+    assert control.list_workflows(name="courier") == []
     assert control.counts(queue="exprots") == {}
-    assert "did you mean 'shop.workflows.deliver'" in caplog.text
+    assert "did you mean 'shop.workflows.courier'" in caplog.text
     assert "did you mean 'exports'" in caplog.text
     page = admin_client.get("/admin/durable/workflowstatus/?queue=exprots").text
     assert "Did you mean &#x27;exports&#x27;?" in page

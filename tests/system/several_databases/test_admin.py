@@ -33,8 +33,8 @@ def post_targets(html, url):
         "workflowstatus/far/again/?",
         "workflowstatus/far/do/fork/?from_step=1&",
         "workflowstatus/ask/cancel/?queue=bulk&",
-        "queue/bulk/change/?_changelist_filters=q%3Db&",
-        "queue/bulk/delete/?",
+        "queue/bulky/change/?_changelist_filters=q%3Db&",
+        "queue/bulky/delete/?",
         "schedule/add/?",
         "executor/?",
     ],
@@ -43,6 +43,7 @@ def test_each_admin_page_marks_the_selected_database_and_its_forms_post_to_that_
     listener.using(id="far").enqueue()
     drain()
     double.enqueue(1)
+    Queue.objects.using("second").create(name="bulky")  # A declared queue can't be changed.
     control.pause("bulk")
     url = f"{ADMIN}{page}database=second"
     html = admin_client.get(url).text
