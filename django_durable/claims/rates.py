@@ -149,7 +149,7 @@ def take_start(request: StartRequest, using: str) -> Answer:
 
 
 def _take_start(request: StartRequest, using: str) -> Answer:
-    params = {"call": request.call, "step": request.step, "workflow_id": request.workflow_id}
+    params: dict[str, Any] = {"call": request.call, "step": request.step, "workflow_id": request.workflow_id}
     is_final = not is_in_transaction(using)  # The caller's rollback could bring waiters back.
     with bounded_transaction(using):
         lines = [_lock_line(key, request.call, using, is_final=is_final) for key in sorted(request.costs)]

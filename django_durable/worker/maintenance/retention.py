@@ -96,7 +96,7 @@ class Pruner:
         rules = self.list_rules()
         referenced = text_array(run for _, found in find_references(None, self.using) for run in found)
         params = {**_build_params(rules), "referenced": referenced}
-        counts = dict(statements.fetch("select_prunable_counts", params, self.using))
+        counts: dict[int, int] = dict(statements.fetch("select_prunable_counts", params, self.using))
         return {rule: counts.get(position, 0) for position, rule in enumerate(rules, 1)}
 
     def run_once(self) -> Pruned:
