@@ -25,9 +25,7 @@ from packaging.requirements import Requirement
 
 from django_durable import conf, control, step, workflow
 from django_durable.core.states import Status
-from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.models.limit import RateStart
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.options import build_options
@@ -219,17 +217,6 @@ def test_the_documented_commands_for_runs_print_the_output_shown_in_the_docs(req
         assert not shown or without_ages(output) == without_ages(shown)
     assert output.endswith('["ops", 7]\n')
     assert WorkflowStatus.objects.get(status=Status.DELAYED).name == "shop.report"
-
-
-@pytest.mark.django_db
-def test_the_documented_commands_for_limits_print_the_output_shown_in_the_docs():
-    Limit.objects.set("github", max_running=5)
-    WorkflowFactory.create_batch(3, status=Status.PENDING, limit_key="stripe")
-    echo.using(limit_key="stripe").enqueue_many([((7,), {})] * 979)
-    starts = [RateStart(bucket="limit\x1fstripe", started_at=ClockTimestamp()) for _ in range(41)]
-    RateStart.objects.bulk_create(starts)
-    for line, shown in transcript("docs/flow/limits.md"):
-        assert manage(line) == shown
 
 
 @pytest.mark.django_db

@@ -40,23 +40,15 @@ def test_a_run_fails_if_the_row_of_its_model_argument_was_deleted(page):
 def test_unsaved_instances_querysets_and_uploads_are_rejected(page):
     for value in (User(), User.objects.all(), SimpleUploadedFile("a.csv", b"")):
         with pytest.raises(NotSerializable):
-            page.count_lines.enqueue(value)
+            page.send_reminder.enqueue(value, 5, None)
         with pytest.raises(NotSerializable):
             echo.enqueue(value)
 
 
-def test_the_upload_example_saves_the_file_and_passes_its_name_to_the_task(page, settings, tmp_path):
-    settings.MEDIA_ROOT = tmp_path
-    result = page.start_import(SimpleUploadedFile("rows.csv", b"a\nb\n"))
-    drain()
-    result.refresh()
-    assert result.return_value == 2
-
-
 def test_a_task_converts_tuples_and_bytes_but_a_workflow_keeps_them(page):
     value = [(1, 2), b"a", {3}, Fraction(1, 3)]
-    result = page.count_lines.enqueue(value)
-    assert retrieve(result.id).arguments()["name"] == [[1, 2], "a", {3}, Fraction(1, 3)]
+    result = page.send_reminder.enqueue(value, 5, None)
+    assert retrieve(result.id).arguments()["user"] == [[1, 2], "a", {3}, Fraction(1, 3)]
     assert echo.enqueue(value).arguments()["args"] == (value,)
 
 

@@ -23,7 +23,7 @@ def test_steps_can_be_called_from_a_task_group(page):
 
 
 def test_two_asyncio_tasks_can_wait_for_messages(page):
-    run = page.get_signatures.enqueue()
+    run = page.get_signatures_in_time.enqueue()
     drain()
     assert run.status == "WAITING"
     send(run.id, "Grace", "seller")

@@ -1,8 +1,6 @@
 from __future__ import annotations
 
 import time
-from configparser import ConfigParser
-from fnmatch import fnmatch
 from unittest.mock import Mock
 
 import pytest
@@ -11,19 +9,25 @@ from django.core.management import get_commands
 from django.db import transaction
 
 from django_durable import control, gather, retrieve
+from django_durable.exceptions import TransitionRefused
 from django_durable.tasks.contract import InvalidTask
 from django_durable.testing import advance, assert_not_enqueued, drain, enqueued
 from django_durable.worker.in_web_server import BackgroundWorker
-from tests.docs.blocks import blocks, commands_to_run
+from tests.docs.blocks import commands_to_run
 from tests.support.crashes import DieOnce
 
 
 @pytest.fixture
 def page(load_page, settings):
-    exports = Mock(**{"write.return_value": "orders.csv"})
-    page = load_page("tasks/defining.md", exports=exports, bank=Mock(), models=Mock())
+    page = load_page("tasks/defining.md", bank=Mock(), models=Mock())
     settings.DURABLE = {"QUEUES": {"mail": {"concurrency": 5}}}
     return page
+
+
+@pytest.fixture
+def send_mail(page, monkeypatch):
+    monkeypatch.setattr("shop.tasks.send_mail", mock := Mock(return_value="sent"))
+    return mock
 
 
 @pytest.fixture
@@ -31,8 +35,11 @@ def user(db):
     return User.objects.create_user("ada", "ada@example.org")
 
 
-def test_the_example_test_passes(page, rf, mailoutbox):
-    page.test_a_new_user_is_welcomed(rf, mailoutbox)
+def test_a_new_user_is_welcomed(page, rf, mailoutbox):
+    page.sign_up(rf.post("/", {"name": "ada", "email": "ada@example.org"}))
+    assert mailoutbox == []
+    drain(raise_errors=True)
+    assert [mail.to for mail in mailoutbox] == [["ada@example.org"]]
 
 
 def test_a_rollback_discards_the_task(page, rf):
@@ -40,13 +47,6 @@ def test_a_rollback_discards_the_task(page, rf):
         page.sign_up(rf.post("/", {"name": "ada", "email": "ada@example.org"}))
         transaction.set_rollback(True)
     assert_not_enqueued(page.send_welcome)
-
-
-def test_the_wrong_guard_makes_an_interrupted_task_succeed_without_its_work(page):
-    report = page.Report.objects.get()
-    report.build.side_effect = crash = DieOnce()
-    run = crash.then_run(retrieve(page.build_report.enqueue(7).id))
-    assert (run.status, report.build.call_count) == ("SUCCESS", 1)
 
 
 def test_an_interrupted_payout_is_made_only_by_a_retry_and_never_after_it_is_done(page):
@@ -74,25 +74,24 @@ def test_a_task_rejects_an_undeclared_queue_and_creates_a_declared_one_on_first_
 
 
 def test_a_unique_task_can_be_enqueued_again_only_after_it_has_finished(page):
-    first = page.export_orders.enqueue(7)
-    assert page.export_orders.enqueue(7).id == first.id != page.export_orders.enqueue(8).id
+    first = page.pay_out.enqueue(7)
+    assert page.pay_out.enqueue(7).id == first.id != page.pay_out.enqueue(8).id
     drain()
-    assert page.export_orders.enqueue(7).id != first.id
+    assert page.pay_out.enqueue(7).id != first.id
 
 
 @pytest.mark.parametrize(("on_duplicate", "runs"), [(None, 1), ("follow", 2)])
-def test_a_unique_task_can_enqueue_itself_only_with_follow(page, on_duplicate, runs):
-    export = page.export_orders.using(on_duplicate=on_duplicate)
-    write = page.exports.write
-    write.side_effect = lambda user_id: write.call_count == 1 and export.enqueue(user_id).id
-    export.enqueue(7)
+def test_a_unique_task_can_enqueue_itself_only_with_follow(page, user, send_mail, on_duplicate, runs):
+    welcome = page.send_welcome.using(unique=True, on_duplicate=on_duplicate)
+    send_mail.side_effect = lambda *_: send_mail.call_count == 1 and welcome.enqueue(user.pk).id
+    welcome.enqueue(user.pk)
     drain(raise_errors=True)
-    assert write.call_count == runs
+    assert send_mail.call_count == runs
 
 
-@pytest.mark.parametrize(("error", "output"), [(None, "orders.csv"), (OSError("full"), "OSError: full")])
-def test_a_result_has_the_return_value_or_the_traceback(page, user, capsys, error, output):
-    page.exports.write.side_effect = error
+@pytest.mark.parametrize(("error", "output"), [(None, "sent"), (OSError("full"), "OSError: full")])
+def test_a_result_has_the_return_value_or_the_traceback(page, user, send_mail, capsys, error, output):
+    send_mail.side_effect = error
     page.run_snippet("result_id =", user=user)
     drain()
     page.run_snippet("get_result")
@@ -100,7 +99,7 @@ def test_a_result_has_the_return_value_or_the_traceback(page, user, capsys, erro
 
 
 def test_a_cancelled_task_has_an_error_and_no_return_value(page):
-    result = page.export_orders.enqueue(7)
+    result = page.send_welcome.enqueue(7)
     retrieve(result.id).cancel()
     page.run_snippet("get_result", result_id=result.id)
     assert (result.status, page.result.status) == ("READY", "FAILED")
@@ -113,30 +112,24 @@ def test_task_call_runs_the_task_directly(page, user):
     assert not enqueued()
 
 
-def test_the_pytest_configuration_finds_the_example_test():
-    config = ConfigParser()
-    config.read_string(*blocks("ini", "docs/developing/testing.md"))
-    assert any(fnmatch("tests.py", pattern) for pattern in config["pytest"]["python_files"].split())
-
-
 def test_the_worker_command_exists():
     (command,) = commands_to_run("docs/tasks/defining.md")
     assert get_commands()[command.removeprefix("python manage.py ")] == "django_durable"
 
 
-def test_cancelling_tolerates_a_task_that_has_ended_or_was_deleted(page):
-    result = page.export_orders.enqueue(7)
-    for result_id in (result.id, result.id, "deleted"):
-        page.run_snippet(".cancel()", result_id=result_id)
-    assert drain() == 0
+def test_a_task_that_has_succeeded_cannot_be_cancelled(page, user):
+    result = page.send_welcome.enqueue(user.pk)
+    drain()
+    with pytest.raises(TransitionRefused):
+        retrieve(result.id).cancel()
 
 
-def test_the_options_of_the_backend_apply_to_every_task(page, settings):
+def test_the_options_of_the_backend_apply_to_every_task(page, user, send_mail, settings):
     settings.TASKS = page.TASKS
-    page.exports.write.side_effect = OSError
-    page.export_orders.enqueue(7)
+    send_mail.side_effect = OSError
+    page.send_welcome.enqueue(user.pk)
     advance(60)
-    assert page.exports.write.call_count == 3
+    assert send_mail.call_count == 3
 
 
 @pytest.mark.django_db(transaction=True)

@@ -24,21 +24,19 @@ def page(load_page, search, accounts):
     return load_page("flow/duplicates.md", search=search, accounts=accounts, exports=Mock(), previews=Mock())
 
 
-def test_the_indexing_example_merges_two_enqueues_for_one_post_into_one_run(page, search):
-    page.run_snippet('"follow"', post_id=7)
-    first = page.run
-    page.run_snippet('"follow"', post_id=7)
-    assert page.run == first
+def test_follow_merges_two_enqueues_for_one_post_into_one_run(page, search):
+    reindex = page.reindex.using(deduplication_id="reindex:7", on_duplicate="follow")
+    first, second = reindex.enqueue(7), reindex.enqueue(7)
+    assert second == first
     drain()
     search.index.assert_called_once_with(7)
 
 
-def test_the_replace_example_cancels_the_earlier_run_when_a_duplicate_is_enqueued(page):
-    page.run_snippet('"replace"', post_id=7)
-    first = page.run
-    page.run_snippet('"replace"', post_id=7)
+def test_replace_cancels_the_earlier_run_when_a_duplicate_is_enqueued(page):
+    reindex = page.reindex.using(deduplication_id="reindex:7", on_duplicate="replace")
+    first, second = reindex.enqueue(7), reindex.enqueue(7)
     drain()
-    assert (first.status, page.run.status) == (Status.CANCELLED, Status.SUCCEEDED)
+    assert (first.status, second.status) == (Status.CANCELLED, Status.SUCCEEDED)
 
 
 def test_events_are_applied_in_order_although_the_first_is_retried(page, accounts):
@@ -84,14 +82,15 @@ def test_an_id_is_taken_until_its_run_is_deleted(page):
 
 
 def test_a_deduplication_id_is_reserved_in_its_queue_until_its_run_has_finished(page):
-    page.run_snippet("except Deduplicated", post_id=7)
+    page.run_snippet("deduplication_id", post_id=7)
     first = page.run
-    page.run_snippet("except Deduplicated")
-    assert page.run == first
+    with pytest.raises(Deduplicated) as raised:
+        page.run_snippet("deduplication_id")
+    assert raised.value.workflow_id == first.id
     with pytest.raises(Deduplicated):
         page.apply_event.using(deduplication_id="reindex:7").enqueue(7, "opened")
     drain()
-    page.run_snippet("except Deduplicated")
+    page.run_snippet("deduplication_id")
     assert page.run != first
 
 

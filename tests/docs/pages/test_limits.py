@@ -4,7 +4,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from django_durable import Status, retrieve
+from django_durable import Status, retrieve, workflow
 from django_durable.exceptions import InvalidLimit
 from django_durable.models import Limit, Queue
 from django_durable.testing import advance, drain, shift
@@ -17,7 +17,7 @@ class TooManyRequests(Exception):
 @pytest.fixture
 def page(load_page):
     payments = Mock(TooManyRequests=TooManyRequests)
-    return load_page("flow/limits.md", payments=payments, mail=Mock(), crm=Mock())
+    return load_page("flow/limits.md", payments=payments, crm=Mock())
 
 
 def test_a_rate_limit_delays_runs_until_it_is_raised_or_cleared(page):
@@ -66,17 +66,17 @@ def test_invalid_limits_are_rejected(db, model, limits, word):
         model.objects.set("mail", **limits)
 
 
-def test_the_checkout_example_pauses_after_a_429_and_rate_limits_mail_by_recipient_count(page, settings):
-    settings.DURABLE = page.DURABLE
-    Limit.objects.set("mail:7", max_starts=3, per=60)
+def test_a_429_pauses_the_steps_of_other_runs(page):
+    @workflow
+    def checkout(order_id):
+        page.charge_card(order_id)
+
     page.payments.charge.side_effect = [None, TooManyRequests, None, None]
-    runs = [page.checkout.enqueue(order_id, 7, ["ann", "bob"]) for order_id in range(3)]
+    runs = [checkout.enqueue(order_id) for order_id in range(3)]
     drain()
-    assert (page.payments.charge.call_count, page.mail.send.call_count) == (2, 1)
-    for sent in (2, 3):
-        shift(601)
-        drain()
-        assert page.mail.send.call_count == sent
+    assert page.payments.charge.call_count == 2
+    shift(601)
+    drain()
     assert {run.status for run in runs} == {Status.SUCCEEDED}
 
 

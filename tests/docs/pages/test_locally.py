@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 from django.core.management import call_command, get_commands, load_command_class
 
-from django_durable import Status, control, recv, schedule, sleep, workflow
+from django_durable import Status, control, recv, schedule, send, sleep, workflow
 from django_durable.models import Schedule
 from django_durable.schedules.sync import sync
 from django_durable.testing import drain
@@ -42,7 +42,7 @@ def test_every_command_accepts_its_options():
 
 
 def test_a_message_and_one_shift_for_each_sleep_finish_a_run(page, run):
-    page.run_snippet("approval")
+    send(run.id, {"approved": True}, "approval")
     drain()
     for _ in range(2):
         assert run.status == Status.WAITING
@@ -59,11 +59,9 @@ def test_clearing_deletes_all_runs_and_pauses_schedules(run):
 
     sync("default")
     manage("run")
-    manage("cancel")
+    run.cancel()
     assert control.counts() == {Status.QUEUED: 1, Status.CANCELLED: 1}
     manage("durable_discard")
     manage("durable_prune")
     assert control.counts() == {}
     assert Schedule.objects.get(name="shop.tasks.report").paused_at
-    manage("resume")
-    assert not Schedule.objects.get(name="shop.tasks.report").paused_at

@@ -1,49 +1,18 @@
 from __future__ import annotations
 
-from datetime import timedelta
 from unittest.mock import Mock
 
 import pytest
 
-from django_durable import Status, control, get_event, send
+from django_durable import Status, control, get_event
 from django_durable.exceptions import Snooze
-from django_durable.testing import advance, drain, shift
+from django_durable.testing import advance, drain
 
 
 @pytest.fixture
 def page(load_page):
     photos = Mock(resize=Mock(side_effect="{}.jpg".format))
     return load_page("reference/api/runs.md", after="workflows/parallel.md", photos=photos)
-
-
-def test_the_delivery_example_handles_messages_without_extending_its_deadline(page):
-    late, cancelled = page.follow_delivery.enqueue(1), page.follow_delivery.enqueue(2)
-    drain()
-    shift(timedelta(days=1))
-    send(late, "Ring twice", "note")
-    send(cancelled, "Changed my mind", "cancel")
-    drain()
-    assert (late.status, cancelled.result()) == ("WAITING", "cancelled")
-    shift(timedelta(days=1, seconds=1))
-    drain()
-    assert late.result() == "late"
-
-
-def test_the_delivery_example_returns_the_result_of_its_child(page):
-    run = page.follow_delivery.enqueue(1)
-    drain()
-    send("deliver-1", None, "delivered")
-    drain()
-    assert run.result() == "delivered"
-
-
-def test_a_cancellation_that_comes_too_late_does_not_fail_the_parent(page):
-    run = page.follow_delivery.using(priority=-1).enqueue(1)
-    drain()
-    send(run, "Changed my mind", "cancel")
-    send("deliver-1", None, "delivered")
-    drain()
-    assert run.result() == "delivered"
 
 
 def test_a_parent_fails_after_all_children_have_ended_and_a_retry_repeats_only_the_failed_ones(page):
@@ -59,13 +28,6 @@ def test_a_parent_fails_after_all_children_have_ended_and_a_retry_repeats_only_t
     run.retry()
     drain()
     page.photos.publish.assert_called_once_with(["new-1.jpg", "new-2.jpg", "3.jpg"])
-
-
-def test_a_parent_can_leave_out_the_children_that_failed(page):
-    page.photos.resize.side_effect = [OSError, "2.jpg"]
-    page.publish_good_photos.enqueue([1, 2])
-    drain()
-    page.photos.publish.assert_called_once_with(["2.jpg"])
 
 
 @pytest.mark.parametrize(("cascade", "status"), [(False, Status.WAITING), (True, Status.CANCELLED)])

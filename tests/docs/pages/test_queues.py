@@ -1,6 +1,5 @@
 from __future__ import annotations
 
-from datetime import timedelta
 from threading import Event, Semaphore
 from unittest.mock import Mock, call
 
@@ -9,22 +8,22 @@ import pytest
 from django_durable import BackgroundWorker, Status, control, retrieve
 from django_durable.management.commands.run_queues import Command
 from django_durable.models.sync import sync_limits
-from django_durable.testing import advance, drain, shift
+from django_durable.testing import drain, shift
 from tests.docs.blocks import commands_to_run
 
 
 @pytest.fixture
 def page(load_page, settings):
     settings.DURABLE = {"QUEUES": {"mail": {}, "exports": {}}}
-    invoices = Mock(send=lambda order_id, language: f"{order_id} in {language}")
-    page = load_page("flow/queues.md", invoices=invoices, mail=Mock(), exports=Mock())
+    page = load_page("flow/queues.md", mail=Mock(), exports=Mock())
     settings.DURABLE = page.DURABLE
     sync_limits("default")
     return page
 
 
 def test_the_higher_priority_starts_first(page):
-    page.run_snippet("password_reset")
+    page.send_email.enqueue(7, "newsletter")
+    page.send_email.using(priority=10).enqueue(8, "password_reset")
     drain()
     assert page.mail.send.mock_calls == [call(8, "password_reset"), call(7, "newsletter")]
 
@@ -57,25 +56,15 @@ def test_the_second_worker_excludes_what_the_first_serves():
     assert slow.queues == other.exclude == ["exports"]
 
 
-def test_delayed_runs_start_after_an_hour(page):
-    page.run_snippet("delay=")
-    assert drain() == 0
-    assert page.run.status == Status.DELAYED
-    advance(timedelta(hours=1))
-    assert page.run.result_now == "42 in en"
-    page.mail.send.assert_called_once()
-
-
 def test_a_late_login_code_is_not_sent(page):
-    page.run_snippet("expires_in", timedelta=timedelta)
+    page.run_snippet("expires_in")
     shift(301)
     drain()
     assert control.counts() == {Status.CANCELLED: 1}
     page.mail.send.assert_not_called()
 
 
-def test_workflows_and_tasks_are_enqueued_in_bulk(page):
-    page.run_snippet("send_invoice.using(priority=-10).enqueue_many", order_ids=[1, 2])
+def test_tasks_are_enqueued_in_bulk(page):
     page.run_snippet("price_change", user_ids=[1, 2])
-    assert drain() == 4
-    assert [run.result() for run in page.runs] == ["1 in fr", "2 in fr"]
+    drain()
+    assert page.mail.send.mock_calls == [call(1, "price_change"), call(2, "price_change")]

@@ -11,6 +11,7 @@ from django_durable.core.cron import build_times
 from django_durable.testing import advance
 from tests.docs.page import DOCS
 
+SALES_REPORT = "shop.tasks.sales_report"
 MONDAY = datetime(2025, 1, 6, tzinfo=UTC)
 
 
@@ -19,9 +20,9 @@ def page(load_page):
     return load_page("tasks/schedules.md", reports=Mock())
 
 
-def test_the_example_tests_pass(page):
-    page.test_the_report_is_due_on_weekday_mornings()
-    page.test_the_report_uses_the_date_in_auckland()
+def test_the_report_is_due_on_weekday_mornings(page):
+    times = schedules.next_times(SALES_REPORT, 5)
+    assert {(time.weekday(), time.hour) for time in times} == {(day, 9) for day in range(5)}
 
 
 def test_the_cron_expressions_in_the_table_are_due_at_the_stated_times():
@@ -41,6 +42,6 @@ def test_run_now_starts_a_paused_schedule_and_advance_starts_none(page):
 
 def test_a_retry_keeps_the_date_of_its_occurrence(page):
     page.reports.send_sales.side_effect = [OSError, None]
-    schedules.backfill(page.SALES_REPORT, MONDAY, MONDAY + timedelta(days=1))
+    schedules.backfill(SALES_REPORT, MONDAY, MONDAY + timedelta(days=1))
     advance(60)
     assert [call.args for call in page.reports.send_sales.call_args_list] == [(date(2025, 1, 7),)] * 2

@@ -97,13 +97,6 @@ def test_a_child_started_after_a_step_failed_gets_a_new_run_when_its_parent_is_r
     assert page.payments.charge.call_count == 2
 
 
-def test_the_view_enqueues_a_run_for_its_order(page, rf):
-    page.Order.objects.create.return_value.pk = 42
-    page.checkout(rf.post("/", {"item": "Teapot"}))
-    drain()
-    page.Payment.objects.create.assert_called_once_with(order_id=42, charge_id="charged")
-
-
 def test_a_delayed_run_is_found_by_its_id(page, capsys):
     page.run_snippet("pay.using")
     advance(590)

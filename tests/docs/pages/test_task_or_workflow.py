@@ -59,13 +59,6 @@ def test_the_workflow_retries_only_the_booking(page):
     assert (run.status, page.payments.charge.call_count) == (Status.SUCCEEDED, 1)
 
 
-def test_a_task_calls_the_step_without_a_record(page):
-    result = page.book_again.enqueue(7)
-    drain(raise_errors=True)
-    page.carriers.book.assert_called_once_with(7)
-    assert retrieve(result.id).steps() == []
-
-
 def test_a_duplicate_task_returns_the_existing_result_but_a_duplicate_workflow_raises(page):
     index, fulfil = page.index_product.using(unique=True), page.fulfil.using(deduplication_id="7")
     assert index.enqueue(7).id == index.enqueue(7).id

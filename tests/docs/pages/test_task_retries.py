@@ -10,7 +10,6 @@ from django.core.management import call_command
 from django_durable import retrieve
 from django_durable.tasks.declaration import build_retry_policy
 from django_durable.testing import advance, drain
-from tests.docs.blocks import blocks
 from tests.docs.page import DOCS
 
 EMAIL = "ada@example.org"
@@ -26,10 +25,6 @@ def crm(monkeypatch):
 @pytest.fixture
 def page(load_page, crm):
     return load_page("tasks/retries.md")
-
-
-def test_the_example_test_passes(page):
-    page.test_a_contact_is_added_after_a_short_outage()
 
 
 def test_support_is_told_after_the_last_attempt(page, crm, mailoutbox):
@@ -81,8 +76,7 @@ def test_the_command_retries_a_failed_task(page, crm):
     crm.side_effect = [KeyError, Mock()]
     result = page.add_contact.enqueue(EMAIL)
     drain()
-    (command,) = blocks("sh", "docs/tasks/retries.md")
-    call_command(*command.replace("\\\n", "").split()[2:])
+    call_command("durable_runs", "retry", "--status=failed", "--name=shop.tasks.add_contact")
     drain()
     result.refresh()
     assert result.status == "SUCCESSFUL"

@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import inspect
 import re
+from unittest.mock import Mock
 
 import pytest
 
@@ -17,13 +18,23 @@ def test_the_example_tests_in_the_guide_pass(name, load_page, request):
     test(*map(request.getfixturevalue, inspect.signature(test).parameters))
 
 
-def test_assert_survives_fails_with_the_message_quoted_in_the_guide(load_page, mailoutbox):
+def test_assert_survives_names_the_crash_that_repeats_a_reminder(load_page, mailoutbox):
     page = load_page("developing/testing.md")
 
     def start():
         mailoutbox.clear()
         page.ask_for_review.enqueue("ada@example.org")
 
-    quote = " ".join(re.findall(r"^> (.*)", TEXT, re.MULTILINE))
-    with pytest.raises(AssertionError, match=re.escape(quote)):
+    message = (
+        "With a crash after step 'send_reminder' of 'shop.workflows.ask_for_review' executed, "
+        "but before its result was recorded"
+    )
+    with pytest.raises(AssertionError, match=re.escape(message)):
         assert_survives(start, check=lambda: len(mailoutbox) == 2)
+
+
+def test_an_unwrapped_step_makes_one_attempt(load_page, monkeypatch):
+    page = load_page("developing/testing.md")
+    monkeypatch.setattr("shop.workflows.send_mail", Mock(side_effect=ConnectionError))
+    with pytest.raises(ConnectionError):
+        inspect.unwrap(page.send_reminder)("ada@example.org")

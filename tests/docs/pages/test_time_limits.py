@@ -9,10 +9,25 @@ from django_durable.exceptions import SoftTimeout
 from django_durable.tasks.contract import task_backends
 from django_durable.testing import drain
 
+COOPERATIVE = """
+# shop/tasks.py
+from django_durable import cancelled
+from django_durable.tasks import task
+from shop import carriers
+
+
+@task(timeout=600)
+def print_labels(parcel_ids):
+    for parcel_id in parcel_ids:
+        if cancelled():
+            return
+        carriers.print_label(parcel_id)
+"""
+
 
 @pytest.fixture
 def page(load_page):
-    return load_page("tasks/time-limits.md", carriers=Mock(), exports=Mock(), imports=Mock())
+    return load_page("tasks/time-limits.md", exports=Mock(), imports=Mock())
 
 
 def test_the_example_task_marks_its_import_as_failed_on_a_soft_timeout(page):
@@ -24,7 +39,8 @@ def test_the_example_task_marks_its_import_as_failed_on_a_soft_timeout(page):
 
 
 @pytest.mark.parametrize(("is_cancelled", "labels"), [(False, 2), (True, 1)])
-def test_the_example_task_stops_early_if_its_run_is_cancelled(page, monkeypatch, is_cancelled, labels):
+def test_a_task_can_stop_early_if_its_run_is_cancelled(load_code, monkeypatch, is_cancelled, labels):
+    page = load_code(COOPERATIVE, carriers=Mock())
     monkeypatch.setattr("django_durable.workflows.calls.events.INTERVAL", 0)  # between two checks
     page.carriers.print_label.side_effect = lambda parcel: is_cancelled and control.cancel(workflow_id())
     result = page.print_labels.enqueue([1, 2])

@@ -5,7 +5,7 @@ from unittest.mock import Mock
 import pytest
 from django.core.management import CommandError, call_command
 
-from django_durable import continue_as_new, patch, recv, send, step, workflow
+from django_durable import continue_as_new, control, patch, recv, send, step, workflow
 from django_durable.testing import drain
 from tests.docs.blocks import blocks
 from tests.support.declarations import undeclare
@@ -31,34 +31,33 @@ def finish(*runs):
     return {run.status for run in runs}
 
 
-def test_replay_reports_a_mismatch_when_new_code_inserts_a_step(page, old_run, capsys):
-    page.run_snippet("control.replay", run_id=old_run.id)
-    assert page.replay.fits
+def test_replay_reports_a_mismatch_when_new_code_inserts_a_step(page, old_run):
+    assert control.replay(old_run.id).fits
     page.run_snippet("# Breaks", __name__="shop.workflows")
-    page.run_snippet("control.replay")
-    report = capsys.readouterr().out
+    report = str(control.replay(old_run.id).divergence)
     assert "check_fraud" in report
     assert "charge" in report
     assert finish(old_run) == {"ERROR"}
 
 
-def test_durable_replay_prints_the_output_shown_in_the_guide(page, capsys):
+def test_durable_replay_lists_the_runs_that_do_not_match(page, capsys):
     for number in range(1, 6):
         page.fulfil.using(id=f"order-{number}").enqueue(number)
     drain()
     page.run_snippet("# Breaks", __name__="shop.workflows")
-    (block,) = blocks("console", "docs/workflows/versions.md")
-    command, shown = block.split("\n", 1)
-    with pytest.raises(CommandError) as error:
-        call_command(*command.split()[3:])
-    assert f"{capsys.readouterr().out}CommandError: {error.value}\n" == shown
+    with pytest.raises(CommandError, match="does not match 5 of 5 unfinished runs"):
+        call_command("durable_replay", "--unfinished")
+    assert capsys.readouterr().out.strip().splitlines() == [
+        "shop.workflows.fulfil: 5 runs",
+        "  the history has 'charge', but the code calls 'check_fraud'",
+        "  order-1, order-2, order-3 and 2 more",
+    ]
 
 
 def test_a_step_guarded_by_patch_is_called_only_in_new_runs(page, old_run):
     page.run_snippet("# Breaks", __name__="shop.workflows")
     page.run_snippet("if patch(")
-    page.run_snippet("control.replay", run_id=old_run.id)
-    assert page.replay.fits
+    assert control.replay(old_run.id).fits
     assert finish(old_run, page.fulfil.enqueue(2)) == {"SUCCESS"}
     page.fraud.check.assert_called_once_with(2)
 
@@ -71,10 +70,9 @@ def test_a_run_with_changed_arguments_waits_until_they_are_accepted(page, old_ru
         page.charge(str(order_id))
         recv("packed")
 
-    page.run_snippet("control.replay", run_id=old_run.id)
-    assert not page.replay.fits
+    assert not control.replay(old_run.id).fits
     assert finish(old_run) == {"DELAYED"}
-    page.run_snippet("control.accept_arguments")
+    control.accept_arguments(old_run.id)
     drain()
     assert (old_run.status, page.payments.charge.call_count) == ("SUCCESS", 1)
 
@@ -113,21 +111,22 @@ def test_a_run_that_a_patch_restarts_finishes_although_durable_replay_rejects_it
     assert finish(old_run) == {"SUCCESS"}
 
 
-def test_the_fork_example_moves_an_unfinished_run_to_the_new_app_version(page, old_run):
-    finish(old_run)
-    page.run_snippet("control.replay", run_id=old_run.id)  # imports control
+def test_a_fork_moves_an_unfinished_run_to_the_new_app_version(page):
     run = page.fulfil.using(app_version="1.4").enqueue(2)
-    drain()
-    page.run_snippet("control.counts")
-    assert page.unfinished == {"1.4": 1}
-    page.run_snippet("control.fork", run_id=run.id)
-    page.run_snippet("control.counts")
-    assert page.unfinished == {"1.5": 1}
+    assert control.counts(status="queued", by="app_version") == {"1.4": 1}
+    run.cancel()
+    run.fork(app_version="1.5")
+    assert control.counts(status="queued", by="app_version") == {"1.5": 1}
 
 
 def test_runs_enqueued_under_a_workflows_old_name_continue_through_its_alias(page, old_run):
     undeclare("shop.workflows.fulfil")
-    page.run_snippet("aliases=", __name__="shop.workflows")
+
+    @workflow(aliases=["shop.workflows.fulfil"])
+    def fulfil_order(order_id):
+        page.charge(order_id)
+        recv("packed")
+
     assert finish(old_run) == {"SUCCESS"}
 
 

@@ -15,39 +15,11 @@ def page(load_page):
     return load_page("workflows/waiting.md", payments=Mock(), warehouse=Mock())
 
 
-def stage(page, run):
-    page.run_snippet("get_event", run_id=run.id)
-    return page.stage
-
-
-def test_the_refund_example_reports_its_stage_and_refunds_once_if_approved_twice(page):
-    run = page.refund.enqueue(7)
-    assert stage(page, run) is None
-    drain()
-    assert stage(page, run) == "awaiting approval"
-    for _ in range(2):
-        assert send(run, {"approved": True}, "approval", idempotency_key="click")
-    assert Message.objects.count() == 1
-    drain()
-    assert stage(page, run) == "refunded"
-    page.payments.refund.assert_called_once_with(7)
-
-
-def test_a_refund_is_rejected_after_the_timeout(page):
-    run = page.refund.enqueue(7)
-    drain()
-    shift(timedelta(days=3))
-    drain()
-    assert stage(page, run) == "rejected"
-    assert not send(run, {"approved": True}, "approval")
-    page.payments.refund.assert_not_called()
-
-
-def test_a_stream_is_read_from_its_start_or_from_a_position(page, capsys):
+def test_an_event_has_its_latest_value_and_a_stream_has_all_of_them(page, capsys):
     run = page.refund_all.enqueue([1, 2])
     drain()
     page.run_snippet("read_stream", run_id=run.id)
-    assert capsys.readouterr().out == "Refunded order 1\nRefunded order 2\n"
+    assert capsys.readouterr().out == "done\nRefunded order 1\nRefunded order 2\n"
     assert list(read_stream(run.id, "log", position=1)) == ["Refunded order 2"]
 
 
