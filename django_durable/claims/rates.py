@@ -13,7 +13,7 @@ import json
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import partial
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from django_durable.conf import settings
 from django_durable.core.run import Fence

@@ -114,7 +114,8 @@ EVENTS = {
 }
 # pydantic-ai names its steps after the agent, the toolset and the operation.
 TOOL_CALL = re.compile(r"(?P<agent>.+?)__.+\.call_tool:(?P<tool>.+)")
-MODEL_REQUEST = re.compile(r"(?P<agent>.+?)__model\.request(?:_stream)?")
+MODEL_REQUEST = re.compile(r"(?P<agent>.+?)__model\.request(?:_stream)?(?:\..+)?")
+AGENT_EVENTS = "__event_stream_handler"
 
 
 class State(IntEnum):
@@ -580,6 +581,8 @@ def describe_call(name: str) -> tuple[str, str]:
         return _("Tool %(tool)s") % {"tool": found["tool"]}, found["agent"]
     if found := MODEL_REQUEST.fullmatch(name):
         return _("Model request"), found["agent"]
+    if name.endswith(AGENT_EVENTS):
+        return _("Live events"), name.removesuffix(AGENT_EVENTS)
     return name, ""
 
 
@@ -615,12 +618,12 @@ def read_percent(run: WorkflowStatus) -> int | None:
 
 
 def parse_percent(reported: str | None) -> int | None:
-    """Convert the fraction that `progress()` stored to a percentage. Return None if it isn't a number."""
+    """Convert the fraction that `progress()` stored to a percentage. Return None for any other value."""
     try:
-        # Rounding first keeps 0.29 from becoming 28.
-        return min(max(int(round(float(reported or "") * 100, 6)), 0), 100)
-    except (OverflowError, ValueError):
+        percent = round(float(reported or "") * 100, 6)  # Rounding keeps 0.29 from becoming 28.
+    except ValueError:
         return None
+    return int(percent) if 0 <= percent <= 100 else None
 
 
 def round_wait(span: timedelta) -> timedelta:

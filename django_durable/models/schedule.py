@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from datetime import datetime
+from datetime import datetime, timedelta
+from typing import Any
 
 from django.core.exceptions import ValidationError
 from django.db import models
@@ -11,13 +12,17 @@ from django.db.models import F, Q
 from django.db.models.functions import Now
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.core.cron import LONGEST_NAME, Times, build_times, time_zone
+from django_durable.core.cron import LONGEST_NAME, Times, build_times
+from django_durable.core.cron_lines import read_cron
+from django_durable.core.instants import time_zone
 from django_durable.core.options import EARLIEST, LATEST, CreatedVia, Options, list_options
 from django_durable.core.validators import check_identifier, check_optional_duration, invalid
 from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
+from django_durable.models.queue import DEFAULT_QUEUE
+from django_durable.registry import workflows
 
 OPTIONS = tuple(name for name in list_options(CreatedVia.SCHEDULE) if name != "queue")  # It has a column.
 
@@ -112,6 +117,12 @@ class Schedule(Settable):
         return times.in_words()
 
     @property
+    def queue_of_runs(self) -> str:
+        """The queue that its runs go to. Unless `using()` has set one, it follows the decorator."""
+        is_inherited = self.queue == (self.inherited or {}).get("queue") and workflows.knows(self.workflow)
+        return (workflows.get(self.workflow).options.queue if is_inherited else self.queue) or DEFAULT_QUEUE
+
+    @property
     def skipped_since(self) -> datetime | None:
         """The first occurrence that was skipped after the last run, or None if there is none.
 
@@ -127,6 +138,16 @@ class Schedule(Settable):
         # The scheduler has dealt with every occurrence before `next_at`.
         return following if following < aware(self.next_at) else None
 
+    def measure_delay(self, now: datetime) -> timedelta:
+        """Return how long before `now` the schedule should have started its next run."""
+        try:
+            # A new, edited or resumed schedule has no `next_at` until a worker processes it.
+            last = max(self.starts_after, self.last_fired_at or self.starts_after)
+            due = self.next_at or self.times.after(aware(last))
+        except InvalidOption:  # The worker that finds it records the problem.
+            return timedelta(0)
+        return aware(now) - aware(due)
+
     def clean(self) -> None:
         self.cron, self.queue = self.cron or None, self.queue or None  # Forms submit empty strings.
         errors = {}
@@ -139,20 +160,25 @@ class Schedule(Settable):
             raise ValidationError(errors)
 
 
-def _check_times(row: Schedule) -> None:
+def _clean_times(row: Schedule) -> None:
     """Raise InvalidOption unless the schedule has either a valid cron expression or a valid interval."""
     if row.cron is None and row.interval is None:
         raise InvalidOption("a schedule needs a cron expression or an interval")
     if row.cron is not None and row.interval is not None:
         raise InvalidOption("a cron expression and an interval are mutually exclusive; set only one")
+    row.cron = row.cron and read_cron(row.cron)
     build_times(row.cron, row.interval, "UTC")  # An invalid time zone is reported separately.
+
+
+def _clean_zone(row: Schedule) -> None:
+    row.zone = time_zone(row.zone).key
 
 
 CHECKS: dict[str, Callable[[Schedule], object]] = {
     "name": lambda row: check_identifier("schedule name", row.name, max_bytes=LONGEST_NAME),
     "queue": lambda row: check_identifier("queue name", row.queue, optional=True),
-    "cron": _check_times,
-    "zone": lambda row: time_zone(row.zone),
+    "cron": _clean_times,
+    "zone": _clean_zone,
     "jitter": lambda row: check_optional_duration("jitter", row.jitter),
     "options": lambda row: run_options(row.options),
 }
@@ -166,4 +192,10 @@ def run_options(given: object) -> Options:
         raise InvalidOption(
             f"a schedule has no option {', '.join(unknown)}. Its options are {', '.join(OPTIONS)}"
         )
-    return Options(**given)
+    return Options(**load_options(given))
+
+
+def load_options(stored: Mapping[str, Any]) -> dict[str, Any]:
+    """Convert the JSON of a schedule's options to keywords of `Options`, where `keep` can't be a number."""
+    keep = check_optional_duration("keep", stored.get("keep"))
+    return {**stored} if keep is None else {**stored, "keep": keep}

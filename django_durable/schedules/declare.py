@@ -11,7 +11,9 @@ from typing import Any, Protocol, TypeVar
 from django.utils.timezone import get_default_timezone_name
 
 from django_durable.core.cron import LONGEST_NAME, build_times
+from django_durable.core.cron_lines import read_cron
 from django_durable.core.header_keys import OCCURRENCE_HEADER
+from django_durable.core.instants import time_zone
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_optional_duration
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
@@ -74,6 +76,14 @@ def check_catch_up(given: str) -> str:
     return given
 
 
+def check_zone_is_used(every: object, timezone: str | None) -> None:
+    """Raise InvalidOption for a time zone with an interval, which counts in UTC and would ignore it."""
+    if every is not None and timezone is not None and str(timezone).upper() != "UTC":
+        raise InvalidOption(
+            f"an interval doesn't follow a time zone; remove timezone={quoted(timezone)}, or use cron"
+        )
+
+
 declared: dict[str, DeclaredSchedule] = {}
 
 
@@ -114,6 +124,7 @@ def schedule(
     """
 
     def declare(target: S) -> S:
+        check_zone_is_used(every, timezone)
         call = (tuple(args), dict(kwargs or {}))
         starts, source = _check_target(target, call)
         _add(
@@ -121,9 +132,9 @@ def schedule(
                 name=source.name if name is None else name,
                 target=starts,
                 source=source,
-                cron=cron,
+                cron=None if cron is None else read_cron(cron),
                 every=check_optional_duration("every", every),
-                timezone=get_default_timezone_name() if timezone is None else timezone,
+                timezone=get_default_timezone_name() if timezone is None else time_zone(timezone).key,
                 call=call,
                 catch_up=catch_up,
                 jitter=check_optional_duration("jitter", jitter),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import timedelta
 from io import StringIO
 
 import pytest
@@ -201,7 +202,7 @@ def test_the_admins_cancel_confirmation_does_not_count_descendants_of_a_finished
     workflow(name="parent")(lambda: store.buy.enqueue(7, "wait").id).enqueue()
     drain()
     context = ask(admin_client, "cancel", name="parent").context
-    assert (context["allowed"], context["descendants"], context["undone"]) == (0, 0, 0)
+    assert (context["allowed"], context["consequences"]) == (0, [])
 
 
 def test_the_retry_command_reports_why_it_skipped_each_group_of_runs(store):
@@ -308,7 +309,7 @@ def test_control_functions_join_the_callers_transaction_if_autocommit_is_off(set
 
 
 def test_run_again_in_the_admin_copies_the_retention_period_of_the_original_run(admin_client):
-    run = echo.using(keep=3600).enqueue(1)
+    run = echo.using(keep=timedelta(hours=1)).enqueue(1)
     drain()
     run_again(admin_client, run)
     assert [each.headers["keep"] for each in WorkflowStatus.objects.all()] == [3600, 3600]

@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Any, NamedTuple
+from typing import Any
 
 from django.db.models import Q, QuerySet
 from django.http import HttpRequest
 from django.utils.dateparse import parse_datetime
-from django.utils.timezone import get_current_timezone, is_aware
+from django.utils.timezone import is_aware
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import may
 from django_durable.admin.display import LABELS, WORDS
+from django_durable.core.instants import read_instant
 from django_durable.core.options import EARLIEST, LATEST
 from django_durable.core.states import (
     ACTIVE,
@@ -34,24 +34,22 @@ from django_durable.core.states import (
 )
 from django_durable.database import statements
 from django_durable.inspection.filters import Filters, build_condition
-from django_durable.inspection.payloads import Payload
 from django_durable.inspection.search import (
+    BROAD,
     INDEXED,
     SCANNED,
-    has_attribute,
+    matches_by_index,
     matches_search,
     parse_search,
     with_kind,
 )
-from django_durable.models import Event, Message, WorkflowStatus
-from django_durable.models.history import APPROVAL_EVENT
-from django_durable.payloads.redaction import redacted, redacts
+from django_durable.models import WorkflowStatus
+from django_durable.payloads.redaction import redacts
 from django_durable.payloads.row_keys import RowKey
 from django_durable.runs.reasons.causes import format_time
 
 # These filters read only one short column of each run, so they may scan more runs than a search does.
 CHEAP = frozenset({"queue", "name", "version", "level", "interrupted"})
-KEYS = {"id", "tool", "arguments"}
 
 STATUS_NAMES: dict[str, Any] = {
     **{status.value: word for status, word in WORDS.items()},
@@ -83,9 +81,10 @@ SEARCH_WORDS = {
     "stopped": gettext_lazy("stopped at '%(term)s'"),
     "attribute": gettext_lazy("attribute %(term)s"),
     "argument": gettext_lazy("argument %(term)s"),
-    "anywhere": gettext_lazy("attribute, argument or text '%(term)s'"),
-    "contains": gettext_lazy("id, workflow or topic contains '%(term)s'"),
-    "text": gettext_lazy("id, workflow, topic, arguments, attributes or error contain '%(term)s'"),
+    "contains": gettext_lazy("'%(term)s' in the id, workflow, queue, keys, topic or class of error"),
+    "unredacted": gettext_lazy("'%(term)s' anywhere but in arguments and error messages"),
+    "anywhere": gettext_lazy("'%(term)s' anywhere"),
+    "text": gettext_lazy("'%(term)s' in the arguments, attributes or error"),
 }
 SPANS = {
     "hour": (timedelta(hours=1), gettext_lazy("in the last hour")),
@@ -96,6 +95,7 @@ SPANS = {
 BY_END = frozenset({Status.ERROR, Status.CANCELLED, PARKED, TIMED_OUT, UNDO_FAILED})
 END_FILTERS = ("ended", "ended_after", "ended_before")
 RANGE_FILTERS = ("ended_after", "ended_before", "created_after", "created_before")
+SCAN_LIMITS = ("since", "unfinished_since")
 # These conditions match those of the partial indexes, so that each index can be used to find a queue's runs.
 NOT_ENDED = (
     Q(line__isnull=False)
@@ -106,34 +106,6 @@ NOT_ENDED = (
 # The maximum number of ended runs to scan for a rare queue or workflow name. The scan takes 10 ms.
 MAX_SCANNED = 50_000
 MAX_SEARCHED = 5_000  # the same for text, which costs more per row
-
-
-class OpenApproval(NamedTuple):
-    """A tool call that is waiting for approval. A message on `topic` approves or denies it."""
-
-    topic: str
-    tool: str
-    arguments: str
-
-
-def calls_to_approve(run: WorkflowStatus, using: str) -> list[OpenApproval]:
-    """Return the run's tool calls that have not been approved or denied yet."""
-    events = Event.objects.using(using).filter(workflow_id=run.pk, key=APPROVAL_EVENT)
-    event = events.first() if run.status == Status.WAITING else None
-    calls = Payload.from_text(event.value, event.serialization).decode().parse() if event else None
-    if not isinstance(calls, list) or any(
-        not isinstance(call, dict) or call.keys() != KEYS for call in calls
-    ):
-        return []  # The project uses this event key for something else.
-    sent = Message.objects.using(using).filter(workflow_id=run.pk, consumed_step__isnull=True)
-    answered = set(sent.values_list("topic", flat=True))
-    approvals = []
-    for call in calls:
-        if (topic := f"{APPROVAL_EVENT} {call['id']}") not in answered:
-            arguments = redacted(call["arguments"], run.name, "output", APPROVAL_EVENT)
-            text = json.dumps(arguments, ensure_ascii=False) if arguments else ""
-            approvals.append(OpenApproval(topic, call["tool"], text))
-    return approvals
 
 
 @dataclass(frozen=True, slots=True)
@@ -167,25 +139,23 @@ class ChosenRuns:
     def limit_scan(cls, filters: dict[str, str], at: datetime, using: str) -> ChosenRuns:
         """Return a ChosenRuns for `filters`, restricted to recent runs if the search would be too slow.
 
-        The restriction is an extra filter, `since`, which excludes old finished runs.
+        The restrictions are extra filters: `since` excludes old finished runs, and `unfinished_since` the
+        older part of a large backlog.
         """
-        since = _find_scan_limit(filters, at, using)
-        return cls(filters | {"since": since.isoformat()} if since else filters, at)
+        limits = {
+            "since": _find_scan_limit(filters, at, using),
+            "unfinished_since": _find_backlog_limit(filters, using),
+        }
+        return cls(filters | {name: limit.isoformat() for name, limit in limits.items() if limit}, at)
 
     @property
-    def searches_anywhere(self) -> bool:
-        return self.filters.get("q", "").startswith("anywhere:")
+    def searches_broadly(self) -> bool:
+        return self.filters.get("q", "").partition(":")[0] in BROAD
 
-    @property
-    def at_any_age(self) -> Q:
-        """A query condition for the runs that a search includes even if it is limited to recent runs.
-
-        These are the ones that an index finds cheaply: unfinished runs and, if the search term starts with
-        `anywhere:`, runs with a matching attribute.
-        """
-        if self.searches_anywhere:
-            return NOT_ENDED | has_attribute(self.filters["q"].removeprefix("anywhere:"))
-        return NOT_ENDED
+    def find_by_index(self, using: str) -> Q:
+        """Return a query condition for the runs that a limited search finds at any age, through an index."""
+        term = self.filters.get("q", "")
+        return matches_by_index(term if statements.is_storable(term) else "", using)
 
     def rows(self, using: str) -> QuerySet[Any]:
         """Return the runs that match the filters and haven't changed since they were selected."""
@@ -208,13 +178,16 @@ class ChosenRuns:
         if (parsed := FILTERS[name].parse(value, self.at)) is None:
             return None
         condition = build_condition(Filters(**{FILTERS[name].argument: parsed}), using)
-        return condition | self.at_any_age if name == "since" else condition
+        if name in SCAN_LIMITS:
+            unaffected = NOT_ENDED if name == "since" else Q(completed_at__isnull=False)
+            return condition | unaffected | self.find_by_index(using)
+        return condition
 
     def in_words(self, using: str) -> str:
         """Describe the filters for the confirmation page and the admin history."""
         words = {name: FILTERS[name].words(value, using) for name, value in self.filters.items()}
-        if self.searches_anywhere and "since" in words:
-            words["since"] = _("%(recent)s or with that attribute") % {"recent": words["since"]}
+        for name in words.keys() & SCAN_LIMITS if self.searches_broadly else ():
+            words[name] = _("%(recent)s or an exact match") % {"recent": words[name]}
         return ", ".join(words.values())
 
 
@@ -244,7 +217,7 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
     slow = (filters.keys() | {kind}) & {*SCANNED, *CHEAP}
     if error and ":" not in error and slow <= {"error", *CHEAP}:
         return None  # The cause has an index, so a retry of all runs with one error leaves none out.
-    is_indexed = filters.keys() & FOUND_BY_INDEX or kind in (*INDEXED, "attribute", "about", "stopped")
+    is_indexed = filters.keys() & FOUND_BY_INDEX or kind in INDEXED
     is_active = STATUSES_OF_LABELS.get(status or "", {status}) <= ACTIVE
     if not slow or is_indexed or is_active or (status == Status.ERROR and "name" in filters):
         return None
@@ -256,6 +229,18 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
     most = MAX_SCANNED if slow <= CHEAP else MAX_SEARCHED
     created: QuerySet[Any, datetime] = rows.values_list("created_at", flat=True)
     return created[most : most + 1].first()
+
+
+def _find_backlog_limit(filters: Mapping[str, str], using: str) -> datetime | None:
+    """Return the creation time before which a search for text should ignore unfinished runs, if any."""
+    reads_text = filters.get("q", "").partition(":")[0] in ("argument", "text", *BROAD)
+    if not reads_text or filters.keys() & {*FOUND_BY_INDEX, "unfinished_since"} - {"since"}:
+        return None
+    runs = WorkflowStatus.objects.using(using).filter(NOT_ENDED).order_by()
+    if not runs[MAX_SCANNED:].exists():
+        return None
+    created: QuerySet[Any, datetime] = runs.order_by("-created_at").values_list("created_at", flat=True)
+    return created[MAX_SCANNED : MAX_SCANNED + 1].first()
 
 
 @dataclass(frozen=True, slots=True)
@@ -292,13 +277,11 @@ def _within(argument: str, words: Any) -> Filter:
 
 
 def instant(text: str, *, assume_local: bool = False) -> datetime | None:
-    """Parse a datetime from a URL. Return None if it is invalid, or naive without `assume_local`."""
+    """Parse an aware ISO datetime, or with `assume_local` any time that a user types. None if invalid."""
     try:
-        found = parse_datetime(text)
+        found = read_instant(text, deletes=True) if assume_local else parse_datetime(text)
     except ValueError:
         return None
-    if found is not None and assume_local and not is_aware(found):
-        found = found.replace(tzinfo=get_current_timezone())
     return found if found is not None and is_aware(found) and EARLIEST <= found <= LATEST else None
 
 
@@ -345,6 +328,7 @@ FILTERS = {
     ),
     "executor": Filter("executor", lambda value, using: _("on worker '%(id)s'") % {"id": value}),
     "since": _bound("created_after", gettext_lazy("created since %(time)s or unfinished")),
+    "unfinished_since": _bound("created_after", gettext_lazy("created since %(time)s or finished")),
     "q": Filter("search", _search_in_words),
 }
 FOUND_BY_INDEX = frozenset({"schedule", "parent", "about", "executor", "since"})

@@ -11,15 +11,17 @@ from django.utils import timezone
 
 from django_durable import control
 from django_durable.core.states import LABELS, Status
+from django_durable.core.validators import read_queue_names
 from django_durable.database.statements import ClockTimestamp
 from django_durable.inspection.filters import HEAVY, Filters, build_queryset
 from django_durable.inspection.history import REPORTED_PROGRESS
+from django_durable.inspection.names import list_queue_names
 from django_durable.management.arguments import (
     SelectedRuns,
     add_filters,
+    check_names,
     filter_runs,
     format_age,
-    reject_misspelt_names,
 )
 from django_durable.management.base import (
     DurableCommand,
@@ -35,10 +37,10 @@ from django_durable.models.fields import ErrorCause
 from django_durable.payloads.redaction import redacts
 from django_durable.runs import commands, refusals
 from django_durable.runs.bulk import BatchResult, apply_to_batch
+from django_durable.runs.consequences import describe_consequences, needs_question
 from django_durable.runs.reasons.causes import Reason, format_error_type
 from django_durable.runs.reasons.waiting import reasons_in_brief
 from django_durable.runs.refusals import Intent
-from django_durable.runs.tasks import TASKS_START_AGAIN
 from django_durable.workflows.calls.base import find_database
 
 COLUMNS = ("workflow", "status", "queue", "age", "error", "id")
@@ -54,6 +56,12 @@ VERBS = {
 ALL_VERBS = " | ".join(["list", "show", *VERBS, "export", "import"])
 # The options that each verb passes to its command.
 PARAMETERS = {"cancel": ("reason", "cascade"), "fork": ("from_step",), "rewind": ("to_step",)}
+# These verbs always ask. The others do if they have grave consequences.
+QUESTIONS = {
+    "accept": "Accept the arguments of {}?",
+    "delete": "Permanently delete {}, including the history?",
+}
+SEE_ADMIN = "To start a delayed run now, or to send a message to a waiting one, use its page in the admin."
 MAX_SUGGESTED = 5  # the number of runs that are named if the start of an id is ambiguous
 
 
@@ -73,7 +81,7 @@ class Command(DurableCommand):
         for name, (_, text) in VERBS.items():
             verb = verbs.add_parser(name, help=text)
             verb.add_argument("ids", nargs="*", metavar="ID")
-            add_filters(verb)
+            add_filters(verb, deletes=name == "delete")
             verb.add_argument("--dry-run", action="store_true", help="count the runs without changing them")
             add_noinput_option(verb)
         cancel, fork = verbs.choices["cancel"], verbs.choices["fork"]
@@ -93,6 +101,11 @@ class Command(DurableCommand):
         add_database_option(*verbs.choices.values())
 
     def work(self, using: str, options: dict[str, Any]) -> None:
+        if options["verb"] in ("list", *VERBS):
+            if options["queue"]:
+                options["queue"] = read_queue_names(options["queue"], list_queue_names(using))
+            for warning in check_names(options, using):
+                self.stderr.write(warning, self.style.WARNING)
         if options["verb"] in VERBS:
             self._change(using, options)
         else:
@@ -102,8 +115,6 @@ class Command(DurableCommand):
         limit = Filters(limit=options["limit"]).limit  # This validates the number.
         rows = filter_runs(options, using).defer(*HEAVY).annotate(cause=ErrorCause("error"))
         runs = list(rows.order_by("-created_at", "-id")[:limit])
-        if not runs:
-            reject_misspelt_names(options, using)
         if options["format"] == "json":
             self.stdout.write(json.dumps([summarize_run(run) for run in runs]))
         elif runs:
@@ -135,29 +146,24 @@ class Command(DurableCommand):
         done = VERBS[verb][0]
         chosen = SelectedRuns(verb, options, using)
         count = chosen.count
-        if not count:
-            reject_misspelt_names(options, using)
         paused = Queue.objects.using(using).filter(paused_at__isnull=False).values_list("pk", flat=True)
         may_mean_queue = verb == "resume" and options["queue"] and set(paused) & set(options["queue"])
         if may_mean_queue:
             hint = "This resumes runs, not the paused queue. For that, use `durable_queues resume`."
             self.stderr.write(hint, self.style.WARNING)
-        undone = f"{chosen.undone:,} of them would be undone, and could never be resumed"
+        if verb in ("resume", "retry") and chosen.refused.keys() & {Status.DELAYED, Status.WAITING}:
+            self.stderr.write(SEE_ADMIN, self.style.WARNING)
+        consequences = describe_consequences(chosen.consequences)
         if options["dry_run"]:
-            self.stdout.write(f"{count:,} would be {done}")
-            if chosen.undone:
-                self.stdout.write(undone)
+            self.stdout.write("\n".join([f"{count:,} would be {done}", *consequences]))
             if skipped := _describe_skipped(chosen, "would be skipped"):
                 self.stderr.write(skipped, self.style.WARNING)
             return
-        if count and verb == "delete":
-            self.confirm(f"Permanently delete {pluralize(count, 'run')}, including the history?", options)
-        elif count and verb == "accept":
-            self.confirm(f"{commands.ACCEPTING}\nAccept the arguments of {pluralize(count, 'run')}?", options)
-        elif chosen.undone:
-            self.confirm(f"Cancel {pluralize(count, 'run')}? {undone}.", options)
-        elif count and may_mean_queue:
-            self.confirm(f"{TASKS_START_AGAIN}\nResume {pluralize(count, 'run')}?", options)
+        if verb == "accept":
+            consequences.append(commands.ACCEPTING)
+        if count and (verb in QUESTIONS or may_mean_queue or needs_question(chosen.consequences)):
+            question = QUESTIONS.get(verb, f"{verb.capitalize()} {{}}?").format(pluralize(count, "run"))
+            self.confirm("\n".join([*consequences, question]), options)
         changed = failed = 0
         with ProgressBar(len(chosen.ids), self.stderr) as progress:
             for ids, alias in chosen.batches():
