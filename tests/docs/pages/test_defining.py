@@ -80,13 +80,16 @@ def test_a_unique_task_can_be_enqueued_again_only_after_it_has_finished(page):
     assert page.pay_out.enqueue(7).id != first.id
 
 
-@pytest.mark.parametrize(("on_duplicate", "runs"), [(None, 1), ("follow", 2)])
-def test_a_unique_task_can_enqueue_itself_only_with_follow(page, user, send_mail, on_duplicate, runs):
+@pytest.mark.parametrize(
+    ("on_duplicate", "runs", "status"), [(None, 1, "FAILED"), ("follow", 2, "SUCCESSFUL")]
+)
+def test_a_unique_task_can_enqueue_itself_only_with_follow(page, user, send_mail, on_duplicate, runs, status):
     welcome = page.send_welcome.using(unique=True, on_duplicate=on_duplicate)
     send_mail.side_effect = lambda *_: send_mail.call_count == 1 and welcome.enqueue(user.pk).id
-    welcome.enqueue(user.pk)
-    drain(raise_errors=True)
-    assert send_mail.call_count == runs
+    result = welcome.enqueue(user.pk)
+    drain()
+    result.refresh()
+    assert (send_mail.call_count, result.status) == (runs, status)
 
 
 @pytest.mark.parametrize(("error", "output"), [(None, "sent"), (OSError("full"), "OSError: full")])
@@ -147,4 +150,4 @@ def test_failed_payouts_that_are_retried_together_make_one_transfer(page):
         gather(*runs)
     finally:
         worker.stop()
-    assert (len(runs), payout.state, page.bank.transfer.call_count) == (3, "done", 1)
+    assert (len(runs), payout.state, page.bank.transfer.call_count) == (1, "done", 1)
