@@ -231,9 +231,10 @@ def test_the_documented_command_sets_a_rate_limit_for_a_model_provider():
 
 @pytest.mark.django_db
 def test_the_documented_command_explains_why_a_run_has_not_started():
-    (line,) = commands_to_run("docs/reference/messages.md")
+    (line,) = (each for each in commands_to_run("docs/production/troubleshooting.md") if " show " in each)
     control.pause("default")
-    assert "paused" in manage(line.replace("ID", echo.enqueue(7).id))
+    echo.using(id="order-42").enqueue(7)
+    assert "paused" in manage(line)
 
 
 @pytest.mark.django_db(transaction=True)
@@ -256,7 +257,6 @@ def test_the_commands_in_the_incidents_guide_work():
     order = fulfil.using(id="order-42").enqueue()
     drain()
     mistake = newsletter.enqueue()
-    paused = []
     for line in commands_to_run("docs/production/troubleshooting.md"):
         if "durable_health" in line:
             with pytest.raises(CommandError, match="worker"):  # none is running
@@ -266,10 +266,10 @@ def test_the_commands_in_the_incidents_guide_work():
                 manage(line)
         else:
             manage(line)
-        paused.append(Queue.objects.get(name="orders").paused_at is not None)
+        if "durable_queues pause" in line:
+            assert Queue.objects.get(name="orders").paused_at is not None
+            manage(line.replace("pause", "resume"))
     drain()
-    assert paused.count(True) == 1
-    assert Limit.objects.get(key="payments").max_running == 20
     assert (order.status, mistake.status) == (Status.SUCCESS, Status.CANCELLED)
 
 

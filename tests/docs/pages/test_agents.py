@@ -6,7 +6,7 @@ from unittest.mock import AsyncMock, Mock
 import pytest
 from django.http import Http404
 
-from django_durable import get_event, workflow
+from django_durable import get_event, send, workflow
 from django_durable.models import Limit
 from django_durable.testing import drain, freeze
 
@@ -37,33 +37,34 @@ def page(load_page, settings):
 def run(page):
     """A run that is waiting for the approval of its refund."""
     Limit.objects.set("function", max_starts=500, per=timedelta(minutes=1))
-    page.run_snippet("answer_customer.enqueue")
+    run = page.answer_customer.enqueue("The cup in order 7 arrived broken.")
     drain()
-    assert page.run.status == "WAITING"
-    return page.run
+    assert run.status == "WAITING"
+    return run
 
 
-def test_the_example_view_lists_and_approves_a_refund(page, run, rf):
-    get = rf.get("/")
-    get.user = Mock()
-    (call,) = page.approvals(get, run.id).context_data["calls"]
+def test_an_event_lists_the_refund_and_a_message_approves_it(page, run):
+    (call,) = get_event(run.id, "approval")
     assert (call["tool"], call["arguments"]) == ("refund", {"order": 7})
     page.orders.refund.assert_not_called()
 
-    post = rf.post("/", {"decision": "approve", "call": call["id"]})
-    post.user = Mock()
-    page.approvals(post, run.id)
+    send(run.id, True, f"approval {call['id']}")
     drain()
     assert (run.result(), get_event(run.id, "approval")) == ("Done: refunded", [])
 
 
 def test_an_agent_records_its_usage_and_a_fork_repeats_only_its_last_model_request(page, run):
-    page.run_snippet('["usage"]')
-    assert page.usage.keys() == {"requests", "tool_calls", "input_tokens", "output_tokens"}
+    assert run.record.attributes["usage"].keys() == {
+        "requests",
+        "tool_calls",
+        "input_tokens",
+        "output_tokens",
+    }
     assert Limit.objects.in_use()[0].starts == 2
-    page.run_snippet("run.fork")
+    requests = [call for call in run.steps() if "model.request" in call.name]
+    second_opinion = run.fork(from_step=requests[-1].number)
     drain()
-    assert (len(page.requests), page.second_opinion.status) == (2, "WAITING")
+    assert (len(requests), second_opinion.status) == (2, "WAITING")
     assert (Limit.objects.in_use()[0].starts, page.orders.describe.await_count) == (3, 1)
 
 

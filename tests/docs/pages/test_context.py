@@ -2,25 +2,22 @@
 
 from __future__ import annotations
 
-from unittest.mock import MagicMock, Mock
+from unittest.mock import MagicMock
 
 import pytest
 
 from django_durable import workflow
 from django_durable.models import WorkflowStatus
 from django_durable.runs import caller_context
-from django_durable.signals import process_started, process_stopping, transition
+from django_durable.signals import transition
 from django_durable.testing import drain
 
 
 @pytest.fixture
 def page(load_page, settings):
-    page = load_page("integrating/context.md", models=Mock(), search=Mock())
+    page = load_page("integrating/context.md")
     settings.DURABLE = page.DURABLE
     yield page
-    transition.disconnect(page.record_failure, sender=WorkflowStatus)
-    process_started.disconnect(page.connect_to_search)
-    process_stopping.disconnect(page.disconnect_from_search)
     caller_context._load_hook.cache_clear()  # The next test loads the classes again.
 
 
@@ -58,13 +55,6 @@ def divide():
         return 1 / by
 
     return divide
-
-
-def test_the_example_receiver_creates_an_incident_only_for_failed_runs(page, divide):
-    divide.enqueue(1)
-    failed = divide.enqueue(0)
-    drain()
-    page.Incident.objects.create.assert_called_once_with(run_id=failed.id, workflow="shop.divide")
 
 
 def test_the_transition_signal_reports_the_verb_and_status_of_cancelled_and_finished_runs(

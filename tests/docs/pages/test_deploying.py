@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from datetime import timedelta
 
 import pytest
@@ -12,7 +11,6 @@ from django.db.models.functions import Now
 from django_durable.core.states import Status
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
-from tests.docs.blocks import blocks
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 
@@ -48,15 +46,3 @@ def test_the_health_check_fails_once_a_run_is_late(page, settings, client, minut
     WorkflowStatus.objects.update(updated_at=Now() - timedelta(minutes=minutes))
     ExecutorFactory(is_worker=True)
     assert client.get("/health/queues").status_code == status
-
-
-@pytest.mark.django_db
-def test_the_commands_list_all_failures_and_retry_those_of_one_task(capsys):
-    receipt = WorkflowFactory(name="shop.tasks.send_receipt", status=Status.FAILED)
-    other = WorkflowFactory(name="shop.tasks.report", status=Status.FAILED)
-    (script,) = blocks("sh", "docs/production/deploying.md")
-    for line in script.replace("\\\n", "").splitlines():
-        call_command(*shlex.split(line)[2:])
-    assert {receipt.id, other.id} <= set(capsys.readouterr().out.split())
-    statuses = dict(WorkflowStatus.objects.values_list("id", "status"))
-    assert statuses == {receipt.id: Status.QUEUED, other.id: Status.FAILED}

@@ -4,10 +4,11 @@ from unittest.mock import Mock
 
 import pytest
 from django.apps import apps
-from django.contrib.admin import AdminSite
+from django.contrib.admin import AdminSite, ModelAdmin
 from django.db import connection
 
 from django_durable import Status, control, step, workflow
+from django_durable.admin import RunsPanel
 from django_durable.exceptions import TransitionRefused
 from django_durable.testing import drain, fail_step
 
@@ -21,7 +22,6 @@ def page(load_page, monkeypatch):
     with monkeypatch.context() as patch:
         patch.setattr(apps, "get_containing_app_config", lambda name: config)
         page = load_page("production/managing.md", suppliers=suppliers, catalog=catalog)
-    page.run_snippet("limit=1000")  # imports control
     yield page
     del config.models["order"]
     apps.clear_cache()
@@ -99,8 +99,7 @@ def test_a_rewind_keeps_the_idempotency_key_and_a_fork_does_not(db):
 
 
 def test_a_bulk_action_skips_runs_whose_status_does_not_allow_it(page, finished, failed):
-    page.run_snippet("limit=1000")
-    assert page.retried == [failed.id]
+    assert control.retry(control.list_workflows()) == [failed.id]
     assert control.cancel([finished.id, failed.id]) == [failed.id]
     with pytest.raises(TransitionRefused):
         finished.cancel()
@@ -116,20 +115,18 @@ def test_the_example_lists_the_steps_of_a_run(page, failed, capsys):
 def test_the_examples_filter_and_count_runs(page, finished):
     page.import_prices.using(attributes={"country": "fr"}).enqueue("other")
     page.run_snippet("attributes=")
-    page.run_snippet("control.counts")
     assert [run.attributes for run in page.pending] == [{"country": "de"}]
-    assert page.by_status == {"ENQUEUED": 2, "SUCCESS": 1}
-    assert page.succeeded == 1
-    assert list(page.by_hour.values()) == [1]
+    assert control.counts(name=page.import_prices.name) == {Status.QUEUED: 2, Status.SUCCEEDED: 1}
+    assert list(control.counts(status="succeeded", by="completed_hour").values()) == [1]
     assert control.counts(status="ENQUEUED", by="queue") == {"default": 2}
 
 
 def test_a_paused_queue_starts_nothing(page):
-    page.run_snippet("control.pause")
+    control.pause("default")
     page.import_prices.enqueue("acme")
     (queue,) = control.queues()
     assert (queue.name, queue.waiting, queue.is_paused, drain()) == ("default", 1, True, 0)
-    page.run_snippet("control.unpause")
+    control.unpause("default")
     assert drain() == 1
 
 
@@ -137,13 +134,16 @@ def test_an_order_lists_its_runs_and_deleting_it_cancels_them(page, admin_user, 
     with connection.schema_editor() as editor:
         editor.create_model(page.Order)
     order = page.Order.objects.create()
-    page.run_snippet("using(about=user)", order=order, user=admin_user)
+    page.run_snippet("using(about=user)", order=order, user=admin_user, control=control)
     assert list(page.unfinished) == page.users_runs != []
     assert not page.troubled
 
+    class OrderAdmin(RunsPanel, ModelAdmin):
+        pass
+
     request = rf.get("/")
     request.user = admin_user
-    response = page.OrderAdmin(page.Order, AdminSite()).change_view(request, str(order.pk))
+    response = OrderAdmin(page.Order, AdminSite()).change_view(request, str(order.pk))
     assert [run["name"] for run in response.context_data["durable_panels"][0]["runs"]] == [page.fulfil.name]
 
     page.Order.objects.all().delete()

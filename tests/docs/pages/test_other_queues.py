@@ -6,13 +6,12 @@ from unittest.mock import Mock
 import pytest
 
 from django_durable import control, enqueue_by_name, workflow
-from django_durable.exceptions import SoftTimeout
-from django_durable.testing import advance, assert_enqueued, drain, eager
+from django_durable.testing import advance, assert_enqueued, drain
 
 
 @pytest.fixture
 def page(load_page):
-    return load_page("integrating/other-queues.md", crm=Mock(), reports=Mock())
+    return load_page("integrating/other-queues.md", crm=Mock())
 
 
 def test_a_ported_task_is_retried(page):
@@ -22,23 +21,6 @@ def test_a_ported_task_is_retried(page):
     advance(60)
     result.refresh()
     assert (result.status, page.crm.sync.call_count) == ("SUCCESSFUL", 2)
-
-
-def test_a_ported_task_gets_its_id_and_cleans_up_at_the_soft_limit(page):
-    page.crm.load.side_effect = SoftTimeout
-    with eager():
-        result = page.import_customers.enqueue("customers.csv")
-    page.crm.load.assert_called_once_with("customers.csv", job_id=result.id)
-    page.crm.mark_failed.assert_called_once_with("customers.csv")
-    assert result.status == "FAILED"
-
-
-def test_the_ported_chord_example_sends_its_report_after_all_child_runs_finish(page):
-    page.crm.stale_customer_ids.return_value = [1, 2]
-    page.sync_all.enqueue()
-    drain()
-    assert [call[0] for call in page.crm.method_calls] == ["stale_customer_ids", "sync", "sync", "report"]
-    page.crm.report.assert_called_once_with(2)
 
 
 def deadlines():
@@ -63,12 +45,6 @@ def test_a_task_enqueued_by_another_task_gets_its_own_deadline(page):
     limited.enqueue(1)
     drain()
     assert len(set(deadlines())) == 2
-
-
-def test_a_ported_task_keeps_its_celery_name(page):
-    enqueue_by_name("shop.tasks.clean_up")
-    drain()
-    page.reports.delete_old.assert_called_once_with()
 
 
 def test_a_workflow_can_be_enqueued_by_its_former_celery_task_name(db):

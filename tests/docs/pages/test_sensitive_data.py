@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 from django_durable import recv, sleep, workflow
+from django_durable.erasure import erase
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.testapp.models import Customer, Order
@@ -23,8 +24,7 @@ def test_the_admin_shows_neither_secret_fields_nor_error_messages(load_page, set
     assert "DE001234" not in html
 
 
-def test_the_erasure_example_deletes_all_runs_about_a_person(load_page):
-    page = load_page("production/sensitive-data.md")
+def test_erasing_a_person_deletes_all_runs_about_them(db):
     person = Order.objects.create(customer=Customer.objects.create())
 
     @workflow
@@ -37,7 +37,7 @@ def test_the_erasure_example_deletes_all_runs_about_a_person(load_page):
 
     parent.using(about=person).enqueue("Lovelace")
     drain()
-    erasure = page.forget(person)
+    erasure = erase(person)
     for _ in range(2):
         drain()
         shift(61)

@@ -9,8 +9,8 @@ from django_durable import Status, control, workflow
 from django_durable.testing import drain, shift
 
 
-def test_the_example_keeps_failed_runs_for_longer_and_cancelled_runs_forever(load_page, settings):
-    settings.DURABLE = load_page("reference/settings.md").DURABLE
+def test_each_status_has_its_own_retention_and_one_without_any_is_kept_forever(db, settings):
+    settings.DURABLE = {"RETENTION": {"succeeded": timedelta(days=7), "failed": timedelta(days=30)}}
 
     @workflow
     def invert(number):

@@ -7,7 +7,6 @@ import shutil
 import django
 import pytest
 
-from tests.docs.blocks import blocks
 from tests.stages import usually_only
 from tests.support.projects import add_celery
 from tests.system.production_stack.processes import REPOSITORY
@@ -140,7 +139,11 @@ def test_every_order_is_shipped_and_none_is_refunded(shop, change, first):
 
 
 def test_old_and_new_code_both_work_after_the_manuals_compatible_migrations(project):
-    field, removal = blocks("py", "docs/production/hosts.md")
+    field = "is_insured = models.BooleanField(default=False, db_default=False)"
+    removal = """operations = [
+        migrations.AlterField("order", "fax", models.TextField(db_default="")),
+        migrations.SeparateDatabaseAndState(state_operations=[migrations.RemoveField("order", "fax")]),
+    ]"""
     model = "from django.db import models\nclass Order(models.Model):\n    "
     fax = "fax = models.TextField()"
     file = project.folder / "app/models.py"

@@ -49,7 +49,7 @@ def project(project):
 
 
 def add_handler(project):
-    project.write("settings.py", blocks("py", "docs/production/monitoring.md")[1])
+    project.write("settings.py", blocks("py", "docs/production/monitoring.md")[0])
 
 
 @pytest.mark.parametrize("options", [["--slots=1"], ["--processes=2", "--preload"]], ids=["one", "forked"])
