@@ -34,8 +34,5 @@ def test_error_messages_can_be_extracted_from_the_manual():
     assert HEADS
 
 
-def test_each_system_check_that_the_reference_names_exists(code):
-    pages = "".join(path.read_text() for path in (ROOT / "docs/reference").rglob("*.md"))
-    named = set(re.findall(r"`(durable\.[EW]\d+)`", pages))
-    assert named
-    assert named <= set(re.findall(r'id="(durable\.[EW]\d+)"', code))
+def test_the_reference_lists_every_system_check(code):
+    assert set(re.findall(r"`(durable\.[EW]\d+)`", PAGE)) == set(re.findall(r'id="(durable\.[EW]\d+)"', code))
