@@ -77,7 +77,7 @@ def server(tmp_path_factory):
         postgres.create()
         with closing(Project(tmp_path_factory.mktemp("project"), postgres.url())) as project:
             project.write("settings.py", SETTINGS)
-            project.manage("migrate")
+            project.manage("migrate", "--skip-checks")  # This project has no Celery app.
         yield postgres
 
 
