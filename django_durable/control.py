@@ -118,7 +118,7 @@ def delete(ids: Runs) -> list[str]:
 
 
 def set_delay(
-    ids: Runs, *, delay: timedelta | float | None = None, run_at: datetime | None = None
+    ids: Runs, *, delay: timedelta | float | str | None = None, run_at: datetime | None = None
 ) -> list[str]:
     """Reschedule runs that have yet to start, or whose step is waiting for its next attempt.
 

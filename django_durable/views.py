@@ -159,7 +159,7 @@ class HealthView(GuardedView):
         urlpatterns = [path("health/", HealthView.as_view(max_age=300))]
     """
 
-    max_age: timedelta | float | None = MAX_AGE  # how long a run may stay queued
+    max_age: timedelta | float | str | None = MAX_AGE  # how long a run may stay queued
     app_version: str | None = None  # the version that all workers must have
 
     def get(self, request: HttpRequest) -> JsonResponse:

@@ -46,7 +46,7 @@ def test_the_check_command_runs_the_package_checks(settings):
         ({"LEASE": 0}, "['LEASE']"),
         ({"LEASE": float("nan")}, "['LEASE']"),
         ({"LEASE": float("inf")}, "['LEASE']"),
-        ({"LEASE": "30"}, "['LEASE']"),
+        ({"LEASE": "1M"}, "['LEASE']"),
         ({"LEASE": True}, "['LEASE']"),
         ({"POLL_INTERVAL": 0}, "['POLL_INTERVAL']"),
         ({"POLL_INTERVAL": -1}, "['POLL_INTERVAL']"),

@@ -25,9 +25,9 @@ def test_durations_may_be_timedeltas(settings):
     assert (durable().lease, durable().retention) == (60, {"SUCCESS": 86_400})
 
 
-def test_the_error_for_a_duration_mentions_timedeltas(settings):
-    settings.DURABLE = {"LEASE": "1m"}
-    with pytest.raises(ImproperlyConfigured, match="a timedelta or a number of seconds"):
+def test_the_error_for_a_duration_has_examples(settings):
+    settings.DURABLE = {"LEASE": "soon"}
+    with pytest.raises(ImproperlyConfigured, match=r"LEASE.* such as 30s"):
         durable()
 
 

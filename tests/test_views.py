@@ -137,7 +137,7 @@ def test_the_health_view_lists_problems_only_for_a_request_with_the_token(load):
     assert (view(request).status_code, json.loads(view(request).content)) == (200, {"healthy": True})
 
 
-def test_the_max_age_option_of_the_health_check_accepts_seconds_but_not_a_string(load):
+def test_the_max_age_option_of_the_health_check_accepts_seconds_or_a_text(load):
     ExecutorFactory()
     load.enqueue(0)
     request = RequestFactory().get("/")
@@ -145,8 +145,9 @@ def test_the_max_age_option_of_the_health_check_accepts_seconds_but_not_a_string
     WorkflowStatus.objects.update(updated_at=Now() - timedelta(minutes=2))
     assert HealthView.as_view(max_age=60)(request).status_code == 503
     assert problems(max_age=600) == []
-    with pytest.raises(InvalidOption, match="max_age must be a timedelta"):
-        problems(max_age="1m")
+    assert problems(max_age="10m") == []
+    with pytest.raises(InvalidOption, match="max_age: 'long' is not a duration"):
+        problems(max_age="long")
 
 
 def test_by_default_the_health_check_fails_once_a_run_has_been_queued_for_15_minutes(load):

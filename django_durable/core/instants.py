@@ -19,11 +19,11 @@ from django_durable.exceptions.messages import closest, did_you_mean, quoted
 
 MACHINE_ZONES = ("localtime", "posixrules", "Factory")  # These differ from machine to machine.
 DAYS_AGO = {"today": 0, "yesterday": 1}
-DATE_FORMATS = ("%Y/%m/%d", "%a %Y-%m-%d", "%d %B %Y", "%d %b %Y", "%B %d %Y", "%b %d %Y")
+DATE_FORMATS = ("%Y/%m/%d", "%a %Y-%m-%d", "%d %B %Y", "%d %b %Y", "%a %d %b %Y", "%B %d %Y", "%b %d %Y")
 DAY_AND_MONTH = re.compile(r"(\d\d?)[-./](\d\d?)[-./](\d{4})")
 DATE_AND_TIME = re.compile(
-    r"(?:(?P<date>.+?)(?:,? |T))??(?P<time>\d\d?:\d\d(?::\d\d(?:[.,]\d+)?)?) ?(?P<half>[ap]m\b)?"
-    r" ?(?P<zone>[-+][\d:]+|[a-z][-+\w/]*)?",
+    r"(?:(?P<date>.+?)(?:,? |T))??(?P<time>\d\d?(?::\d\d(?::\d\d(?:[.,]\d+)?)?|(?= ?[ap]\.?m\b)))"
+    r" ?(?:(?P<half>[ap])\.?m\b\.?)? ?(?P<zone>[-+][\d:]+|[a-z][-+\w/]*)?",
     re.IGNORECASE,
 )
 MAX_LENGTH = 200
@@ -32,6 +32,7 @@ MAX_LENGTH = 200
 def time_zone(name: object) -> ZoneInfo:
     """Return the named time zone. Raise InvalidOption if it is unknown or depends on the machine."""
     hint = '; use a name such as "Europe/Berlin" or "UTC" (if no zone is found, install the tzdata package)'
+    name = str(name) if isinstance(name, tzinfo) else name
     if isinstance(name, str) and name not in MACHINE_ZONES:
         with suppress(LookupError, OSError, ValueError):
             return ZoneInfo(name)
@@ -145,10 +146,10 @@ def _combine(day: date, parts: re.Match[str], *, is_strict: bool = True) -> date
 
 
 def _read_clock(text: str, half: str | None) -> time:
-    clock = parse_time(text)
+    clock = parse_time(text if ":" in text else f"{text}:00")
     if clock is None or (half and not 1 <= clock.hour <= 12):
         raise ValueError(text)
-    return clock.replace(hour=clock.hour % 12 + (12 if half.lower() == "pm" else 0)) if half else clock
+    return clock.replace(hour=clock.hour % 12 + (12 if half.lower() == "p" else 0)) if half else clock
 
 
 def _not_a_time(text: str) -> InvalidOption:

@@ -101,7 +101,7 @@ def _check_time(name: str, value: datetime) -> datetime:
     return value.astimezone(UTC)
 
 
-def _check_keep(name: str, value: timedelta) -> timedelta:
+def _check_keep(name: str, value: object) -> timedelta:
     if (keep := check_age(name, value)) < SHORTEST_KEEP:
         raise invalid(name, "at least a minute", keep.total_seconds())
     return keep
@@ -134,13 +134,13 @@ class Options:
     partition_key: str | None = _option(check_identifier, Storage.COLUMN)
     limit_key: str | None = _option(check_identifier, Storage.COLUMN)
     deduplication_id: str | None = _option(check_identifier, Storage.COLUMN, PER_CALL | CreatedVia.SCHEDULE)
-    delay: timedelta | float | None = _option(check_duration, Storage.DERIVED, PER_CALL)
+    delay: timedelta | float | str | None = _option(check_duration, Storage.DERIVED, PER_CALL)
     run_at: datetime | None = _option(_check_time, Storage.DERIVED, PER_CALL | CreatedVia.TASK)
-    expires_in: timedelta | float | None = _option(
+    expires_in: timedelta | float | str | None = _option(
         check_duration, Storage.DERIVED, PER_CALL | CreatedVia.SCHEDULE | CreatedVia.TASK
     )
     expires_at: datetime | None = _option(_check_time, Storage.COLUMN, PER_CALL)
-    timeout: timedelta | float | None = _option(partial(check_duration, positive=True), Storage.COLUMN)
+    timeout: timedelta | float | str | None = _option(partial(check_duration, positive=True), Storage.COLUMN)
     deadline: datetime | None = _option(_check_time, Storage.COLUMN, PER_CALL)
     max_attempts: int | None = _option(
         lambda name, value: check_integer(name, value, 1, MAX_ATTEMPTS), Storage.COLUMN
@@ -170,7 +170,7 @@ class Options:
         PER_CALL | CreatedVia.DECORATOR | CreatedVia.TASK,
         default=False,
     )
-    keep: timedelta | None = _option(_check_keep, Storage.HEADER)
+    keep: timedelta | str | None = _option(_check_keep, Storage.HEADER)
     # The rows that the run is about, which `payloads.row_keys` checks. In a decorator, it names parameters.
     about: Any = _option(None, Storage.DERIVED, PER_CALL | CreatedVia.TASK)
 

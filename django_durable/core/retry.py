@@ -45,7 +45,7 @@ class Retry(Exception):
             payments.refund(order_id)
     """
 
-    def __init__(self, after: timedelta | float | None = None) -> None:
+    def __init__(self, after: timedelta | float | str | None = None) -> None:
         if after is not None:
             longest = timedelta(seconds=LONGEST_INTERVAL)
             after = check_delay("the delay of Retry", after, maximum=longest)

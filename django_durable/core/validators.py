@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import math
 import unicodedata
-from collections.abc import Collection, Container, Iterable
+from collections.abc import Callable, Collection, Container, Iterable
 from datetime import datetime, timedelta
 from enum import Enum
 from string import Formatter
 from typing import Any, Literal, TypeGuard, overload
 
-from django_durable.core.durations import LONGEST_DURATION, ambiguous, in_seconds
+from django_durable.core.durations import LONGEST_DURATION, ambiguous, in_seconds, read, read_age
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted
 
@@ -62,10 +62,19 @@ def check_boolean(name: str, value: object) -> bool:
     return value
 
 
+def read_if_text(name: str, value: object, reader: Callable[[str], timedelta] = read) -> object:
+    """Convert a text such as "5m" to a timedelta, or raise InvalidOption. Return other values unchanged."""
+    try:
+        return reader(value) if isinstance(value, str) else value
+    except InvalidOption as error:
+        raise InvalidOption(f"{name}: {error}") from None
+
+
 def check_duration(
     name: str, value: object, *, positive: bool = False, maximum: timedelta = LONGEST_DURATION
 ) -> timedelta:
-    """Validate a duration (a timedelta or seconds) and return it as a timedelta, or raise InvalidOption."""
+    """Validate a duration (a timedelta, seconds or a text) and return a timedelta, or raise InvalidOption."""
+    value = read_if_text(name, value)
     seconds = in_seconds(value)
     if not is_number(seconds):
         raise invalid(name, "a timedelta or a finite number of seconds", value)
@@ -84,9 +93,9 @@ def check_age(name: str, value: object) -> timedelta:
         raise InvalidOption(
             f"{name}: {ambiguous(value, [f'timedelta({unit}={value})' for unit in ('days', 'seconds')])}"
         )
-    if not isinstance(value, timedelta):
-        raise invalid(name, "a timedelta", value)
-    return check_duration(name, value)
+    if not isinstance(value, timedelta | str):
+        raise invalid(name, 'a timedelta or a text such as "30d"', value)
+    return check_duration(name, read_if_text(name, value, read_age))
 
 
 def check_delay(name: str, value: object, *, maximum: timedelta = LONGEST_DURATION) -> float:

@@ -13,7 +13,7 @@ from django_durable.health.survey import MAX_AGE, Problem, Severity, Survey
 
 
 def problems(
-    max_age: timedelta | float | None = MAX_AGE, app_version: str | None = None, *, deep: bool = False
+    max_age: timedelta | float | str | None = MAX_AGE, app_version: str | None = None, *, deep: bool = False
 ) -> list[str]:
     """Return a message for each problem that stops work, such as a queue with no worker.
 

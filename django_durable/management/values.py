@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import json
 import math
 import typing
 from collections import Counter, abc
@@ -22,7 +23,6 @@ from django.core.exceptions import ValidationError
 from django.db import router
 from django.db.models import Model
 from django.utils import timezone
-from django.utils.dateparse import parse_time
 
 from django_durable.core.durations import ambiguous, read_age
 from django_durable.core.instants import read_date, read_datetime
@@ -32,6 +32,20 @@ from django_durable.exceptions.messages import quoted
 from django_durable.management.arguments import parse_value
 from django_durable.payloads.row_keys import build_row_keys, parse_row_key
 from django_durable.registry import get_signature
+
+
+class Number(float):
+    """A number from JSON that prints as it was written, because a float would lose some of its digits."""
+
+    def __init__(self, text: str) -> None:
+        self.text = text
+
+    def __repr__(self) -> str:
+        return self.text
+
+
+def _to_plain_json(value: Any) -> Any:
+    return json.loads(json.dumps(value))
 
 
 def _read_datetime(text: str) -> datetime:
@@ -47,7 +61,7 @@ READERS: dict[Any, Callable[[str], Any]] = {
     Decimal: lambda text: Decimal(text) if math.isfinite(float(text)) else None,
     UUID: UUID,
     date: read_date,
-    time: lambda text: parse_time(text) if ":" in text else None,
+    time: lambda text: time.fromisoformat(f"0{text}" if text.index(":") == 1 else text),
     datetime: _read_datetime,
     timedelta: read_age,
 }
@@ -76,7 +90,7 @@ def find_annotation(function: Callable[..., Any], name: str) -> Any:
 
 def convert_text(text: str, annotation: Any) -> Any:
     """Convert what follows `NAME=` on the command line, or raise InvalidOption."""
-    value, kinds = parse_value(text), _list_alternatives(annotation)
+    value, kinds = parse_value(text, Number), _list_alternatives(annotation)
     if text == "None" and NoneType in kinds:
         if str in kinds:
             raise ambiguous(text, ["null for no value", "'\"None\"' for the text"])
@@ -86,16 +100,14 @@ def convert_text(text: str, annotation: Any) -> Any:
             with suppress(InvalidOption):
                 return convert(value, kind)
         return value if isinstance(value, str) else text
-    # A number may have digits that a float would lose.
-    is_number = type(value) in (int, float) and type(value) not in kinds and Any not in kinds
-    return convert(text if is_number else value, annotation)
+    return convert(value, annotation)
 
 
 def convert(value: Any, annotation: Any) -> Any:
     """Convert a value from JSON to the annotated type, or raise InvalidOption."""
     kinds = _list_alternatives(annotation)
-    if type(value) in kinds or Any in kinds:
-        return value
+    if (float if type(value) is Number else type(value)) in kinds or Any in kinds:
+        return _to_plain_json(value)
     reasons = []
     for kind in [each for each in kinds if each is not NoneType]:
         try:
@@ -156,8 +168,8 @@ def _convert_list(kind: type, parts: tuple[Any, ...], values: list[Any]) -> Any:
 
 
 def _convert_dict(kind: Any, parts: tuple[Any, ...], values: dict[str, Any]) -> Any:
-    if hasattr(kind, "model_validate"):  # pydantic
-        return kind.model_validate(values)
+    if hasattr(kind, "model_validate_json"):  # pydantic
+        return kind.model_validate_json(json.dumps(values))
     if is_typeddict(kind) or is_dataclass(kind):
         try:
             hints = get_type_hints(kind)
@@ -173,8 +185,8 @@ def _convert_dict(kind: Any, parts: tuple[Any, ...], values: dict[str, Any]) -> 
 def _fetch(kind: type[Model], text: str) -> Model:
     """Return the row that has this primary key, or a key such as "shop.order:7"."""
     model, pk = parse_row_key(text) or (kind, text)
-    if not issubclass(model, kind):
-        raise InvalidOption(f"{quoted(text)} is not a {kind._meta.label}")
+    if model is Model or model._meta.abstract or not issubclass(model, kind):
+        raise InvalidOption(f"{quoted(text)} is not the key of a {kind.__name__}, written as app.model:7")
     row = model._base_manager.using(router.db_for_write(model)).filter(pk=pk).first()
     # A key can also name another database or tenant, whose row this isn't.
     if row is None or (pk != text and build_row_keys(text)[0] not in build_row_keys(row)):

@@ -14,7 +14,14 @@ from django.db.models.functions import Coalesce
 
 from django_durable import compat
 from django_durable.core.durations import LONGEST_DURATION, in_seconds
-from django_durable.core.validators import check_boolean, check_duration, check_integer, invalid, is_number
+from django_durable.core.validators import (
+    check_boolean,
+    check_duration,
+    check_integer,
+    invalid,
+    is_number,
+    read_if_text,
+)
 from django_durable.database import routing
 from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import InvalidLimit, InvalidOption
@@ -197,11 +204,9 @@ def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
         bounds = {type(each): cast(Any, each).limit_value for each in field.validators}
         least = bounds[MinValueValidator]
         most = bounds[MaxValueValidator]
-        seconds = in_seconds(value)
+        seconds = in_seconds(read_if_text(name, value))
         if not is_number(seconds) or not least <= seconds <= most:
-            raise invalid(
-                name, f"a timedelta or a number of seconds, from {least:g} to {most:g} seconds", value
-            )
+            raise invalid(name, f"a duration from {least:g} to {most:g} seconds", value)
         return seconds
     return check_integer(name, value)
 

@@ -19,13 +19,14 @@ from django.utils.translation import gettext_lazy as _
 
 from django_durable import compat
 from django_durable.core.adapters import adapters
-from django_durable.core.durations import LONGEST_DURATION
+from django_durable.core.durations import LONGEST_DURATION, in_seconds
 from django_durable.core.validators import (
     check_aware_datetime,
     check_delay,
     check_identifier,
     is_number,
     mark_alters_data,
+    read_if_text,
 )
 from django_durable.database import routing, statements
 from django_durable.database.notifications import ANYTHING, RUNS_AND_TIMERS, notify_workers
@@ -243,12 +244,11 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         """The async version of `clear()`."""
         return await sync_to_async(self.clear)(key)
 
-    def hold(self, key: str, until: datetime | timedelta | float) -> None:
+    def hold(self, key: str, until: datetime | timedelta | float | str) -> None:
         """Pause a limit key, so that no step or queued run with this key starts for a while.
 
-        `until` is the datetime at which the pause ends, or its length as a timedelta or in seconds. A
-        negative length counts as zero, and an existing pause is never shortened. The key doesn't need to have
-        a limit.
+        `until` is the datetime at which the pause ends, or its length. A negative length counts as zero, and
+        an existing pause is never shortened. The key doesn't need to have a limit.
 
         Call this outside `atomic()`, or a rollback can undo the pause. Only a synchronous step that isn't
         isolated can safely call it in a transaction, because its pause is saved when the attempt ends.
@@ -268,7 +268,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
             params["seconds"] = _check_hold_length(until)
         _write_hold(params, self.here.db)
 
-    async def ahold(self, key: str, until: datetime | timedelta | float) -> None:
+    async def ahold(self, key: str, until: datetime | timedelta | float | str) -> None:
         """The async version of `hold()`."""
         await sync_to_async(self.hold)(key, until)
 
@@ -362,8 +362,9 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
 mark_alters_data(LimitQuerySet, "set", "clear", "hold", "lift", "update", "delete")
 
 
-def _check_hold_length(given: timedelta | float) -> float:
-    if is_number(given) and given >= UNIX_TIME:
+def _check_hold_length(given: timedelta | float | str) -> float:
+    seconds = in_seconds(read_if_text("until", given))
+    if not isinstance(given, timedelta) and is_number(seconds) and seconds >= UNIX_TIME:
         raise InvalidOption(
             f"until={given!r} looks like a Unix time; pass datetime.fromtimestamp(until, UTC)"
         )

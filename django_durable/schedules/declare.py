@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import datetime, timedelta, tzinfo
 from typing import Any, Protocol, TypeVar
 
 from django.utils.timezone import get_default_timezone_name
@@ -76,7 +76,7 @@ def check_catch_up(given: str) -> str:
     return given
 
 
-def check_zone_is_used(every: object, timezone: str | None) -> None:
+def check_zone_is_used(every: object, timezone: str | tzinfo | None) -> None:
     """Raise InvalidOption for a time zone with an interval, which counts in UTC and would ignore it."""
     if every is not None and timezone is not None and str(timezone).upper() != "UTC":
         raise InvalidOption(
@@ -90,13 +90,13 @@ declared: dict[str, DeclaredSchedule] = {}
 def schedule(
     *,
     cron: str | None = None,
-    every: timedelta | float | None = None,
-    timezone: str | None = None,
+    every: timedelta | float | str | None = None,
+    timezone: str | tzinfo | None = None,
     name: str | None = None,
     args: Iterable[Any] = (),
     kwargs: Mapping[str, Any] | None = None,
     catch_up: str = "latest",
-    jitter: timedelta | float | None = None,
+    jitter: timedelta | float | str | None = None,
 ) -> Callable[[S], S]:
     """Start a task or a workflow at set times. Put this decorator above `@task` or `@workflow`.
 
@@ -106,7 +106,7 @@ def schedule(
         cron: A cron expression with five fields, or six with the seconds first.
         every: An interval of at least one second. It counts from the start of 1970 in UTC, so `every=3600`
             runs on the hour.
-        timezone: The name of the time zone for `cron`. Defaults to the `TIME_ZONE` setting.
+        timezone: The time zone for `cron`, or its name. Defaults to the `TIME_ZONE` setting.
         name: The schedule's name. Defaults to that of the task or workflow, so you need it if one function
             has several schedules.
         args: The positional arguments of each run. Defaults to `()`.

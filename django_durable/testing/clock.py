@@ -35,7 +35,7 @@ def refuse_in_production(call: str) -> None:
         )
 
 
-def shift(by: timedelta | float) -> None:
+def shift(by: timedelta | float | str) -> None:
     """Skip ahead in the waits that have already begun, without executing anything.
 
     This affects delays, debounces, sleeps, timeouts, deadlines and rate limits. A wait that begins later
@@ -84,7 +84,7 @@ def find_timers(after: float, using: str) -> list[float]:
 class Clock:
     """The clock that `freeze()` yields. Call `shift()` to advance it."""
 
-    def shift(self, by: timedelta | float) -> None:
+    def shift(self, by: timedelta | float | str) -> None:
         """Call `django_durable.testing.shift()`."""
         shift(by)
 

@@ -17,7 +17,12 @@ from django_durable.conf import settings
 from django_durable.core.adapters import adapters
 from django_durable.core.durations import in_seconds, read
 from django_durable.core.prefork import Prefork
-from django_durable.core.validators import check_boolean, check_identifier, read_queue_names
+from django_durable.core.validators import (
+    check_boolean,
+    check_identifier,
+    check_optional_duration,
+    read_queue_names,
+)
 from django_durable.database import routing
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
@@ -193,16 +198,18 @@ def build_options(given: Mapping[str, Any], prefork: Prefork | None = None) -> W
     exclude = tuple(read_queue_names(given["exclude"], settings().queues))
     if queues and set(queues) <= set(exclude):
         raise ImproperlyConfigured(f"--exclude removes every queue that --queue names: {', '.join(queues)}")
+    shutdown_timeout = in_seconds(check_optional_duration("shutdown_timeout", given["shutdown_timeout"]))
+    poll_interval = in_seconds(check_optional_duration("poll_interval", given["poll_interval"]))
     values = {field.name: given[field.name] for field in fields(WorkerOptions) if field.name in OPTIONS}
     return replace(
         WorkerOptions(using=given["database"] or _find_database(queues), **values),
         queues=queues,
         exclude=exclude,
         slots=given["slots"] or (prefork.concurrency if prefork else None) or SLOTS,
-        shutdown_timeout=SHUTDOWN_TIMEOUT if given["shutdown_timeout"] is None else given["shutdown_timeout"],
+        shutdown_timeout=SHUTDOWN_TIMEOUT if shutdown_timeout is None else shutdown_timeout,
         prefork=prefork,
-        waits_for_tasks=bool(adapters) and given["shutdown_timeout"] is None,
-        poll_interval=given["poll_interval"] or settings().poll_interval,
+        waits_for_tasks=bool(adapters) and shutdown_timeout is None,
+        poll_interval=poll_interval or settings().poll_interval,
         listens=settings().notify and not given["no_listen"],
         maintains=not given["no_maintenance"],
         schedules=not given["no_scheduler"],

@@ -34,6 +34,7 @@ def in_berlin(settings):
         *("2025-03-01 13:30:00 UTC", "2025-03-01t13:30z", "2025-03-01 14:30 CET", "2025-03-01 15:30 +02"),
         *("2025-03-01T08:30-05:00", "2025-03-01 22:30 asia/tokyo", "Sat 2025-03-01 14:30:00 CET"),
         *("1 March 2025 14:30", "Mar 1, 2025, 2:30 PM", "March 1, 2025, 14:30:00 CET"),
+        *("March 1, 2025, 2:30 p.m.", "Sat, 01 Mar 2025 13:30:00 GMT", "2025-03-01 7pm +05:30"),
     ],
 )
 def test_a_time_is_read_as_people_write_it(text):
@@ -53,6 +54,7 @@ def test_a_time_is_read_as_people_write_it(text):
         ("2025-03-01 09:30 CST", "offset"),
         ("2025-07-01 09:30 CET", "offset"),
         ("2025-03-01 14.05", "not a time"),
+        ("2025-03-01 14", "not a time"),
         ("2025-03-01 14:05 pm", "not a time"),
     ],
 )

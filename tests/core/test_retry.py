@@ -90,7 +90,7 @@ def test_a_backoff_callable_receives_the_attempt_and_the_error():
     assert told == [(3, error)]
 
 
-NONSENSE = [math.inf, -math.inf, math.nan, -1, -0.1, timedelta(seconds=-1), None, "5", True, [], Quiet()]
+NONSENSE = [math.inf, -math.inf, math.nan, -1, -0.1, timedelta(seconds=-1), None, "5M", True, [], Quiet()]
 
 
 @pytest.mark.parametrize("asked", NONSENSE, ids=lambda value: type(value).__name__)
@@ -172,7 +172,7 @@ def test_a_retry_predicate_that_raises_prevents_the_retry_and_adds_an_error_note
         ),
         *(
             ("interval", value, "timedelta or a finite number")
-            for value in (math.nan, math.inf, None, "1", True, Quiet())
+            for value in (math.nan, math.inf, None, True, Quiet())
         ),
         *(("max_interval", value, "between 0 and 365 days") for value in (-1, 10**400, timedelta.max)),
         *(

@@ -85,7 +85,7 @@ def test_the_timeout_of_a_step_is_kept_as_seconds(given, seconds):
     assert step(takes, timeout=given).timeout == seconds
 
 
-@pytest.mark.parametrize("timeout", [0, -1, float("nan"), float("inf"), "5", True, timedelta(0), []])
+@pytest.mark.parametrize("timeout", [0, -1, float("nan"), float("inf"), "soon", True, timedelta(0), []])
 def test_an_invalid_timeout_is_rejected_with_the_step_name(timeout):
     with pytest.raises(InvalidOption, match="the timeout of step 's'"):
         step(takes, timeout=timeout)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import UTC, date, datetime, timedelta
+from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from io import StringIO
@@ -13,6 +13,7 @@ from uuid import UUID
 import pytest
 from django.contrib.auth.models import Group
 from django.core.management import CommandError, call_command
+from django.db.models import Model
 
 from django_durable import workflow
 from django_durable.testing import enqueued
@@ -76,6 +77,9 @@ def typed(
     key: int | str = 0,
     day: date | None = None,
     at: datetime | None = None,
+    clock: time | None = None,
+    row: Model | None = None,
+    extra: dict | None = None,
     age: timedelta | None = None,
     token: UUID | None = None,
     size: Size = Size.SMALL,
@@ -112,6 +116,12 @@ def enqueue(*arguments):
         ("at=2027-03-01 09:30:00 UTC", datetime(2027, 3, 1, 9, 30, tzinfo=UTC)),
         ("age=1h30m", timedelta(minutes=90)),
         (f"token={UUID(int=7)}", UUID(int=7)),
+        ("clock=9:30", time(9, 30)),
+        ("clock=09:30+00:00", time(9, 30, tzinfo=UTC)),
+        ("share=1.50", 1.5),
+        ('extra={"a": [1.50]}', {"a": [1.5]}),
+        ('{"price": 12345678901234567.89}', Decimal("12345678901234567.89")),
+        ('lines={"1": {"price": 0.10000000000000000001}}', {1: Line(Decimal("0.10000000000000000001"))}),
         ("size=s", Size.SMALL),
         ("size=SMALL", Size.SMALL),
         ("mode=2", 2),
@@ -125,7 +135,9 @@ def test_a_value_is_converted_to_the_type_of_its_parameter(argument, value):
     assert (found, type(found)) == (value, type(value))
 
 
-@pytest.mark.parametrize("argument", ["group={}", "group=auth.group:{}", '{{"group": {}}}'])
+@pytest.mark.parametrize(
+    "argument", ["group={}", "group=auth.group:{}", "row=auth.group:{}", '{{"group": {}}}']
+)
 def test_a_model_instance_is_given_by_its_key(argument):
     group = Group.objects.create(name="ops")
     assert enqueue(argument.format(group.pk)) == group
@@ -144,7 +156,7 @@ def test_a_model_that_is_imported_only_for_type_checkers_is_found():
         *("count=seven", "count=1.5", "count=true", "count=null", "share=nan", "is_dry=maybe", "price=1,50"),
         *("note=None", "day=01/02/2027", "at=2h", "age=30", "size=large", "mode=slow", "days=2027-03-01"),
         *('lines={"1": {"cost": 1}}', "group=0", "group=ops", "group=auth.user:1", "groups=[0]", "path=a"),
-        *("group=@archive/auth.group:1", '{"count": "seven"}'),
+        *("group=@archive/auth.group:1", '{"count": "seven"}', "row=1", "clock=9"),
     ],
 )
 def test_a_value_that_does_not_fit_its_parameter_is_refused(argument):

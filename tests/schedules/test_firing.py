@@ -143,7 +143,7 @@ def test_updating_a_schedules_args_keeps_its_kwargs_and_vice_versa(drain):
 @pytest.mark.parametrize(
     ("given", "why"),
     [
-        ({"every": "5m"}, "timedelta"),
+        ({"every": "5M"}, "ambiguous"),
         ({"every": 0.5}, "from one second"),
         ({"every": 60, "catch_up": "some"}, "none, latest, all"),
         ({"cron": "0 25 * * *"}, "Bad hour"),

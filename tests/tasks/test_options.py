@@ -137,7 +137,7 @@ def test_a_replayed_workflow_does_not_enqueue_its_tasks_again(jobs):
         ({"limit_key": "{"}, "is not a valid template"),
         ({"partition_key": 7}, "partition_key must be a string"),
         ({"max_attempts": 0}, "max_attempts must be an integer"),
-        ({"timeout": "soon"}, "timeout must be a timedelta"),
+        ({"timeout": "soon"}, "timeout: .soon. is not a duration"),
         ({"expires_in": -1}, "expires_in must"),
         ({"backoff": "often"}, "backoff"),
         ({"backoff": lambda exception, task_result: 1}, r"receives \(attempt, error\).* use retry_on"),

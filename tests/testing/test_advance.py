@@ -118,7 +118,7 @@ def test_too_many_executions_fail_the_test(drip):
         advance(10 * DAY, most=2)
 
 
-@pytest.mark.parametrize("by", [-1, "1d", None])
+@pytest.mark.parametrize("by", [-1, "soon", None])
 def test_an_invalid_duration_is_rejected(by):
     with pytest.raises(InvalidOption):
         advance(by)

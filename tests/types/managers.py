@@ -12,7 +12,7 @@ assert_type(Limit.objects.using("bulk").lift("stripe"), bool)
 assert_type(Limit.objects.db_manager("bulk").clear("stripe"), bool)
 assert_type(Limit.objects.in_use()[0].running, int)
 assert_type(Limit.objects.get(key="stripe"), Limit)
-Limit.objects.hold("stripe", "1m")  # type: ignore[arg-type]
+Limit.objects.hold("stripe", None)  # type: ignore[arg-type]
 
 assert_type(Queue.objects.set("mail", concurrency=5), Queue)
 assert_type(Queue.objects.for_queue("mail").pause(), int)

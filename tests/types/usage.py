@@ -204,6 +204,6 @@ def wrong_options() -> None:
     total.using(deduplication_id="a", on_duplicate="follow").using(on_duplicate="replace", ordered=False)
     total.using(on_duplicate="merge")  # type: ignore[arg-type]
     workflow(max_atempts=3)  # type: ignore[call-overload]
-    workflow(timeout="1h")  # type: ignore[call-overload]
+    workflow(timeout=[1])  # type: ignore[call-overload]
     step(retries=3)  # type: ignore[call-overload]
     step(backoff=lambda attempt: 60)  # type: ignore[arg-type, misc]

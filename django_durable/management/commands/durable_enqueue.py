@@ -14,6 +14,7 @@ from django.utils.module_loading import import_string
 
 from django_durable import control
 from django_durable.core.states import Status
+from django_durable.core.validators import check_duration
 from django_durable.decorators import Enqueuer
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import escape_controls_in_json
@@ -21,7 +22,7 @@ from django_durable.inspection.payloads import Payload
 from django_durable.management.arguments import parse_duration, parse_value
 from django_durable.management.base import DurableCommand
 from django_durable.management.details import format_cancel_reason, format_failure
-from django_durable.management.values import convert, convert_text, find_annotation
+from django_durable.management.values import Number, convert, convert_text, find_annotation
 from django_durable.payloads.redaction import redacts
 from django_durable.registry import workflows
 from django_durable.runs.tasks import find_task
@@ -81,7 +82,7 @@ class Command(DurableCommand):
             self.stdout.write(escape_controls_in_json(_format_result(run, result)))
 
     def _parse_arguments(self, texts: list[str], function: Callable[..., Any]) -> dict[str, Any]:
-        if len(texts) == 1 and isinstance(whole := parse_value(texts[0]), dict):
+        if len(texts) == 1 and isinstance(whole := parse_value(texts[0], Number), dict):
             return {name: _convert(convert, value, function, name) for name, value in whole.items()}
         named = {}
         for argument in texts:
@@ -132,7 +133,7 @@ def _prepare_task(path: str, given: dict[str, Any]) -> Any:
     names = {"queue": "queue_name", "delay": "run_after"}
     options = {names.get(name, name): value for name, value in given.items()}
     if "run_after" in options:
-        options["run_after"] += timezone.now()
+        options["run_after"] = timezone.now() + check_duration("delay", given["delay"])
     return import_string(path).using(**options)
 
 

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
 
 from django_durable.conf import settings
-from django_durable.core.durations import in_words, read_age
+from django_durable.core.durations import in_words
 from django_durable.core.states import FINAL, LABELS, Status
-from django_durable.exceptions import InvalidOption
+from django_durable.core.validators import check_age
 from django_durable.management.arguments import parse_statuses
 from django_durable.management.base import DurableCommand, add_database_option, add_noinput_option
 from django_durable.management.output import ProgressBar, pluralize
@@ -45,7 +44,8 @@ class Command(DurableCommand):
         if options["older_than"] is None:
             retention = {status: age for status, age in settings().retention.items() if status in wanted}
         else:
-            retention = dict.fromkeys(wanted, _read_age(options["older_than"]).total_seconds())
+            age = check_age("--older-than", options["older_than"])
+            retention = dict.fromkeys(wanted, age.total_seconds())
         pruner = Pruner(using, retention, applies_keep=Status.SUCCESS in wanted)
         if not (counts := pruner.count()):
             raise CommandError(
@@ -67,11 +67,3 @@ class Command(DurableCommand):
                 if not done.is_cut_short:
                     break
         self.stdout.write(f"{deleted:>10,} deleted")
-
-
-def _read_age(given: object) -> timedelta:
-    """Parse --older-than. argparse can't do that, since it doesn't see the options of `call_command()`."""
-    try:
-        return given if isinstance(given, timedelta) else read_age(str(given))
-    except InvalidOption as error:
-        raise CommandError(f"argument --older-than: {error}") from None

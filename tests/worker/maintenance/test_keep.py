@@ -152,7 +152,7 @@ def test_the_admin_and_the_command_show_the_retention_period(admin_client):
         assert ("1 d 12 h" in html) == ("1 d 12 h" in output.getvalue()) == bool(keep)
 
 
-@pytest.mark.parametrize("keep", [timedelta(seconds=59), 0, 90, 3600.0, -1, "1h", True])
+@pytest.mark.parametrize("keep", [timedelta(seconds=59), 0, 90, 3600.0, -1, "30", True])
 def test_a_keep_option_below_a_minute_or_of_the_wrong_type_is_rejected(keep):
     with pytest.raises(InvalidOption, match="keep"):
         workflow(keep=keep)

@@ -140,7 +140,7 @@ def test_result_inside_a_transaction_raises_unless_the_run_has_already_ended(dra
         assert run.result() == 1
 
 
-@pytest.mark.parametrize("timeout", ["5", float("nan"), float("inf"), -1, True, date(2026, 1, 1)])
+@pytest.mark.parametrize("timeout", ["soon", float("nan"), float("inf"), -1, True, date(2026, 1, 1)])
 def test_result_rejects_an_invalid_timeout(db, timeout):
     run = echo.enqueue(1)
 
