@@ -195,7 +195,10 @@ from django.urls import path
 
 asgi, wsgi = get_asgi_application(), get_wsgi_application()
 
-from app.workflows import send_task
+from django_tenants.utils import tenant_context
+
+from app.workflows import async_task, send_task
+from django_durable.exceptions import DurableError
 
 async def async_view(request):
     await asyncio.sleep(0.1)  # Other requests arrive.
@@ -214,7 +217,28 @@ async def busy_view(request):
     finally:
         await waiting
 
+async def send_late(tenant):
+    await asyncio.sleep(1)
+    with tenant_context(tenant):
+        await send_task()
+    outcomes = []
+    for send in (send_task, async_task.aenqueue, send_task):
+        try:
+            outcomes.append(await send() and "sent")
+        except DurableError as error:
+            outcomes.append("refused" if "request.tenant" in str(error) else str(error))
+    return " ".join(outcomes)
+
+late = {}
+
+async def late_view(request):
+    if (sending := late.pop(request.get_host(), None)) is not None:
+        return HttpResponse(await sending)
+    late[request.get_host()] = asyncio.create_task(send_late(request.tenant))
+    return HttpResponse()
+
 urlpatterns = [path("async", async_view), path("sync", sync_view), path("busy", busy_view)]
+urlpatterns.append(path("late", late_view))
 """
 TENANTS = ["red", "blue"]
 SET_UP = f"""
@@ -358,6 +382,15 @@ def test_a_task_that_async_code_sends_gets_the_tenant_of_the_request(shop, serve
     source = f"worker(); report([read.AsyncResult(each).get(timeout=1) for each in {ids}])"
     assert run(shop, source) == [host for host, _ in requests]
     assert "sync_to_async" in refusal
+
+
+def test_a_task_is_refused_after_the_request_of_a_tenant_has_ended(shop):
+    port = free_port()
+    web = shop.start("-m", "uvicorn", "app.urls:asgi", "--port", str(port)).listens(port)
+    answers = [read_response(get(port, host, "/late")) for host in ["red", "public"] * 2]
+    web.stop()
+
+    assert answers == ["", "", "refused refused refused", "sent sent sent"]
 
 
 @pytest.mark.parametrize("execute", ["worker", "drain"])
