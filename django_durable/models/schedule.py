@@ -16,7 +16,7 @@ from django_durable.core.cron import LONGEST_NAME, Times, build_times
 from django_durable.core.cron_lines import read_cron
 from django_durable.core.instants import time_zone
 from django_durable.core.options import EARLIEST, LATEST, CreatedVia, Options, list_options
-from django_durable.core.validators import check_identifier, check_optional_duration, invalid
+from django_durable.core.validators import check_identifier, check_optional_duration, invalid, is_number
 from django_durable.database.statements import aware
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
@@ -197,5 +197,5 @@ def run_options(given: object) -> Options:
 
 def load_options(stored: Mapping[str, Any]) -> dict[str, Any]:
     """Convert the JSON of a schedule's options to keywords of `Options`, where `keep` can't be a number."""
-    keep = check_optional_duration("keep", stored.get("keep"))
-    return {**stored} if keep is None else {**stored, "keep": keep}
+    keep = stored.get("keep")
+    return {**stored, "keep": check_optional_duration("keep", keep)} if is_number(keep) else {**stored}

@@ -307,7 +307,7 @@ def test_a_command_that_deletes_rejects_an_age_without_a_unit(db, line, number):
 
 
 def test_durable_prune_rejects_a_number_from_call_command(db):
-    with pytest.raises(CommandError, match="ambiguous.*days=3"):
+    with pytest.raises(CommandError, match=r"ambiguous.*days=3"):
         call_command("durable_prune", older_than=3)
 
 

@@ -60,7 +60,7 @@ class TestKeyLimits:
             ({"max_starts": 5, "per": 0}, "zero"),
             ({"max_starts": 5, "per": -1}, "36525"),
             ({"max_starts": 5, "per": float("nan")}, "finite"),
-            ({"max_starts": 5, "per": "1m"}, "timedelta"),
+            ({"max_starts": 5, "per": "1M"}, "ambiguous"),
             ({"max_starts": 5, "window": 5, "per": 60}, "per and window are mutually exclusive"),
             ({"max_starts": 5, "per": 10**400}, "36525"),
             ({"max_runing": 5}, "'max_running'?"),

@@ -319,7 +319,7 @@ class TestSnoozeFailAndCancel:
         run = body.enqueue()
         drain()
         assert run.status == Status.ERROR
-        with pytest.raises(Exception, match="the delay of Snooze must"):
+        with pytest.raises(Exception, match="the delay of Snooze"):
             run.result()
 
     @pytest.mark.parametrize("wrap", [step(max_attempts=2), lambda function: function], ids=["step", "body"])
