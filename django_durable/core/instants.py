@@ -27,6 +27,7 @@ DATE_AND_TIME = re.compile(
     re.IGNORECASE,
 )
 MAX_LENGTH = 200
+EXAMPLES = "yesterday, 2027-03-01 or 2027-03-01T09:30"
 
 
 def time_zone(name: object) -> ZoneInfo:
@@ -63,7 +64,7 @@ def read_instant(text: str, *, deletes: bool = False) -> datetime:
         return now - (durations.read_age if deletes else durations.read)(given[: len(age)])
     parts = _split(given)
     if parts is None or parts["date"]:
-        return read_datetime(given)
+        return read_datetime(given, examples=f"2h (ago), 14:05, {EXAMPLES}")
     today = now.astimezone(get_current_timezone()).date()
     if parts["zone"] and parts["time"].count(":") == 2:  # This is how a time of today is printed.
         found = _combine(today, parts)
@@ -86,16 +87,17 @@ def _list_readings(number: str) -> list[str]:
     return readings
 
 
-def read_datetime(text: str) -> datetime:
+def read_datetime(text: str, *, examples: str = EXAMPLES) -> datetime:
     """Read a date with an optional time and zone, or raise InvalidOption. The current zone is the default."""
     given = " ".join(text.split())
-    if (parts := _split(given)) and parts["date"]:
-        return _combine(read_date(parts["date"]), parts)
-    return datetime.combine(read_date(given), time(), get_current_timezone())
+    parts = _split(given)
+    if (day := read_date((parts and parts["date"]) or given)) is None:
+        raise InvalidOption(f"{quoted(given)} is not a time; write {examples}")
+    return _combine(day, parts) if parts else datetime.combine(day, time(), get_current_timezone())
 
 
-def read_date(text: str) -> date:
-    """Read a date in ISO format, with its month's name, or as the project prints it."""
+def read_date(text: str) -> date | None:
+    """Read a date in ISO format, with its month's name, or as the project prints it, or return None."""
     if (days := DAYS_AGO.get(text.lower())) is not None:
         return datetime.now(get_current_timezone()).date() - timedelta(days)
     with suppress(ValueError):
@@ -114,7 +116,7 @@ def read_date(text: str) -> date:
         orders = {(one, other), (other, one)}
         if readings := [f"{of_year}-{month:02}-{day:02}" for month, day in sorted(orders) if month <= 12]:
             raise ambiguous(text, readings)
-    raise _not_a_time(text)
+    return None
 
 
 def _split(text: str) -> re.Match[str] | None:
@@ -131,7 +133,7 @@ def _combine(day: date, parts: re.Match[str], *, is_strict: bool = True) -> date
         if name.startswith(("+", "-")):
             return datetime.fromisoformat(wall.isoformat() + name)
     except ValueError:
-        raise _not_a_time(parts[0]) from None
+        raise InvalidOption(f"{quoted(parts[0])} is not a time; write {EXAMPLES}") from None
     zone = time_zone(name) if "/" in name else get_current_timezone()
     found = [wall.replace(tzinfo=zone, fold=fold) for fold in (0, 1)]
     if name and "/" not in name:
@@ -150,11 +152,6 @@ def _read_clock(text: str, half: str | None) -> time:
     if clock is None or (half and not 1 <= clock.hour <= 12):
         raise ValueError(text)
     return clock.replace(hour=clock.hour % 12 + (12 if half.lower() == "p" else 0)) if half else clock
-
-
-def _not_a_time(text: str) -> InvalidOption:
-    examples = "2h (ago), 14:05, yesterday, 2027-03-01 or 2027-03-01T09:30"
-    return InvalidOption(f"{quoted(text)} is not a time; write {examples}")
 
 
 def format_instant(moment: datetime, zone: tzinfo | None = None) -> str:

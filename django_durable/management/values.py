@@ -153,9 +153,10 @@ def _convert_to(annotation: Any, value: Any) -> Any:
 
 
 def _choose(value: Any, choices: dict[str, Any]) -> Any:
-    if str(value) not in choices:
-        raise InvalidOption(f"{quoted(value)} is not one of {', '.join(choices)}")
-    return choices[str(value)]
+    for text in (str(value), json.dumps(value)):
+        if text in choices:
+            return choices[text]
+    raise InvalidOption(f"{quoted(value)} is not one of {', '.join(choices)}")
 
 
 def _convert_list(kind: type, parts: tuple[Any, ...], values: list[Any]) -> Any:
@@ -172,9 +173,12 @@ def _convert_dict(kind: Any, parts: tuple[Any, ...], values: dict[str, Any]) -> 
         return kind.model_validate_json(json.dumps(values))
     if is_typeddict(kind) or is_dataclass(kind):
         try:
-            hints = get_type_hints(kind)
+            hints, marked = get_type_hints(kind), get_type_hints(kind, include_extras=True)
         except NameError as error:
             raise InvalidOption(f"the annotations of {kind.__name__} can't be evaluated ({error})") from None
+        for name in sorted(getattr(kind, "__required_keys__", set()) - values.keys()):
+            if get_origin(marked[name]) is not typing.NotRequired:  # Python overlooks this in a string.
+                raise InvalidOption(f"{kind.__name__} needs the key {name!r}")
         return kind(**{name: convert(each, hints.get(name, Any)) for name, each in values.items()})
     if kind in (dict, abc.Mapping, abc.MutableMapping):
         of_keys, of_values = parts or (Any, Any)
@@ -186,7 +190,7 @@ def _fetch(kind: type[Model], text: str) -> Model:
     """Return the row that has this primary key, or a key such as "shop.order:7"."""
     model, pk = parse_row_key(text) or (kind, text)
     if model is Model or model._meta.abstract or not issubclass(model, kind):
-        raise InvalidOption(f"{quoted(text)} is not the key of a {kind.__name__}, written as app.model:7")
+        raise InvalidOption(f"{quoted(text)} doesn't name a row of {kind.__name__}; write app.model:7")
     row = model._base_manager.using(router.db_for_write(model)).filter(pk=pk).first()
     # A key can also name another database or tenant, whose row this isn't.
     if row is None or (pk != text and build_row_keys(text)[0] not in build_row_keys(row)):

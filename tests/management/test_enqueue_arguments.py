@@ -7,7 +7,7 @@ from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from io import StringIO
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING, Literal, NotRequired, TypedDict
 from uuid import UUID
 
 import pytest
@@ -68,6 +68,11 @@ class Line:
     price: Decimal
 
 
+class Address(TypedDict):
+    city: str
+    floor: NotRequired[int]
+
+
 def typed(
     count: int = 0,
     share: float = 0,
@@ -77,13 +82,14 @@ def typed(
     key: int | str = 0,
     day: date | None = None,
     at: datetime | None = None,
+    address: Address | None = None,
     clock: time | None = None,
     row: Model | None = None,
     extra: dict | None = None,
     age: timedelta | None = None,
     token: UUID | None = None,
     size: Size = Size.SMALL,
-    mode: Literal["fast", 2] = 2,
+    mode: Literal["fast", "true", 2] = 2,
     days: tuple[date, ...] = (),
     lines: dict[int, Line] | None = None,
     group: Group | None = None,
@@ -122,6 +128,8 @@ def enqueue(*arguments):
         ('extra={"a": [1.50]}', {"a": [1.5]}),
         ('{"price": 12345678901234567.89}', Decimal("12345678901234567.89")),
         ('lines={"1": {"price": 0.10000000000000000001}}', {1: Line(Decimal("0.10000000000000000001"))}),
+        ("mode=true", "true"),
+        ('address={"city": "Ulm"}', {"city": "Ulm"}),
         ("size=s", Size.SMALL),
         ("size=SMALL", Size.SMALL),
         ("mode=2", 2),
@@ -156,7 +164,7 @@ def test_a_model_that_is_imported_only_for_type_checkers_is_found():
         *("count=seven", "count=1.5", "count=true", "count=null", "share=nan", "is_dry=maybe", "price=1,50"),
         *("note=None", "day=01/02/2027", "at=2h", "age=30", "size=large", "mode=slow", "days=2027-03-01"),
         *('lines={"1": {"cost": 1}}', "group=0", "group=ops", "group=auth.user:1", "groups=[0]", "path=a"),
-        *("group=@archive/auth.group:1", '{"count": "seven"}', "row=1", "clock=9"),
+        *("group=@archive/auth.group:1", '{"count": "seven"}', "row=1", "clock=9", "address={}"),
     ],
 )
 def test_a_value_that_does_not_fit_its_parameter_is_refused(argument):
@@ -164,3 +172,10 @@ def test_a_value_that_does_not_fit_its_parameter_is_refused(argument):
     with pytest.raises(CommandError, match=r"^argument \w+: "):
         enqueue(argument)
     assert not enqueued()
+
+
+@pytest.mark.parametrize("argument", ["day=soon", "at=soon"])
+def test_the_error_for_a_date_offers_nothing_that_would_be_refused_too(argument):
+    with pytest.raises(CommandError) as refusal:
+        enqueue(argument)
+    assert "ago" not in str(refusal.value)
