@@ -55,6 +55,25 @@ def test_get_thread_frames_gives_access_to_the_stack_of_the_current_thread():
     assert inspect.currentframe() in compat.walk_stack(compat.get_thread_frames()[threading.get_ident()])
 
 
+def test_list_thread_locals_finds_those_with_a_value_on_this_thread():
+    class Stack(threading.local):
+        def __init__(self):
+            self.items = []
+
+    plain, stack, emptied, elsewhere = threading.local(), Stack(), threading.local(), threading.local()
+    elsewhere.store = "acme"
+
+    def use():
+        assert compat.list_thread_locals() == []
+        plain.store = emptied.store = "acme"
+        del emptied.store
+        stack.items.append(getattr(elsewhere, "store", None))
+        return compat.list_thread_locals()
+
+    with ThreadPoolExecutor(1) as thread:
+        assert set(thread.submit(use).result()) == {plain, stack}
+
+
 SAMPLE_STACKS = """
 import gc, runpy, sys, threading
 

@@ -78,7 +78,11 @@ class Holder(NamedTuple):
         return f"server process {self.pid}, application {self.application!r}{details}"
 
 
-_local = threading.local()
+class _ThreadState(threading.local):
+    slot_factory: Callable[[WaitKind, bool], Slot] | None = None
+
+
+_local = _ThreadState()
 _reports: dict[tuple[str, str], tuple[float, str | None]] = {}  # the time of the last check, and the holder
 
 
@@ -88,12 +92,12 @@ def set_slot_factory(factory: Callable[[WaitKind, bool], Slot]) -> None:
 
 
 def _has_slot() -> bool:
-    return hasattr(_local, "slot_factory")
+    return _local.slot_factory is not None
 
 
 def create_slot(kind: WaitKind, *, keeps_process: bool = False) -> Slot:
     """Return this thread's `Slot` for one wait. `keeps_process` says that the run waits in a task process."""
-    return _local.slot_factory(kind, keeps_process) if _has_slot() else Slot()
+    return Slot() if _local.slot_factory is None else _local.slot_factory(kind, keeps_process)
 
 
 @contextmanager

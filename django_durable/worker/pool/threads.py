@@ -55,7 +55,7 @@ class ThreadPool(Generic[T]):
 
     It differs from `ThreadPoolExecutor` in three ways. Idle threads close their database connections, a
     thread that has left its `ThreadSlot` doesn't count toward `size`, and a thread on which the project's
-    code has ended halfway is replaced.
+    code may have left a thread-local value by ending halfway is replaced.
     """
 
     def __init__(

@@ -194,6 +194,22 @@ def test_a_blocking_call_that_fails_in_an_async_run_leaves_no_thread_local(
     assert after == before
 
 
+@pytest.mark.parametrize("ending", [recv, lambda: 1 / 0], ids=["suspension", "failure"])
+def test_a_run_that_ends_halfway_without_a_thread_local_keeps_its_thread(start_worker, ending):
+    used = []
+
+    @workflow
+    def end_halfway():
+        used.append(threading.current_thread())
+        step(name="query")(Ledger.objects.count)()
+        ending()
+
+    start_worker()
+    end_halfway.enqueue_many([((), {})] * 3)
+    until(lambda: len(used) == 3)
+    assert len(set(used)) == 1
+
+
 def test_a_thread_local_lasts_from_one_successful_run_to_the_next(start_worker, current):
     @workflow
     def count():
