@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from datetime import timedelta
+from io import StringIO
 from unittest.mock import patch
 
 import pytest
@@ -199,6 +200,19 @@ def test_durable_runs_fork_copies_the_steps_before_the_given_one(bill):
     copy, count = command("fork", run.id, "--from-step", "2").splitlines()
     assert count == "1 forked"
     assert StepOutput.objects.filter(workflow_id=copy).count() == 1
+
+
+@pytest.mark.parametrize(("verb", "option"), [("fork", "--from-step"), ("rewind", "--to-step")])
+def test_a_command_that_repeats_steps_asks_first(bill, monkeypatch, verb, option):
+    run = bill.enqueue(1)
+    drain()
+    monkeypatch.setattr("sys.stdin", StringIO("n\ny\n"))
+    monkeypatch.setattr("django_durable.management.base.DurableCommand.can_ask", lambda *_: True)
+    with pytest.raises(CommandError, match="aborted"):
+        command(verb, "--name", "shop.bill", option, "1")
+    assert (WorkflowStatus.objects.count(), run.status) == (1, Status.SUCCEEDED)
+    assert re.search(r"twice.* 1 run \w+ step 1\?", command(verb, "--name", "shop.bill", option, "1"))
+    assert WorkflowStatus.objects.filter(status=Status.QUEUED).count() == 1
 
 
 SAVED = {

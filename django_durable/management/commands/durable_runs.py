@@ -60,6 +60,8 @@ PARAMETERS = {"cancel": ("reason", "cascade"), "fork": ("from_step",), "rewind":
 QUESTIONS = {
     "accept": "Accept the arguments of {}?",
     "delete": "Permanently delete {}, including the history?",
+    "fork": "Payments, emails and other effects can happen twice. Fork {} from step {from_step}?",
+    "rewind": "Payments, emails and other effects can happen twice. Rewind {} to step {to_step}?",
 }
 SEE_ADMIN = "To start a delayed run now, or to send a message to a waiting one, use its page in the admin."
 MAX_SUGGESTED = 5  # the number of runs that are named if the start of an id is ambiguous
@@ -162,7 +164,8 @@ class Command(DurableCommand):
         if verb == "accept":
             consequences.append(commands.ACCEPTING)
         if count and (verb in QUESTIONS or may_mean_queue or needs_question(chosen.consequences)):
-            question = QUESTIONS.get(verb, f"{verb.capitalize()} {{}}?").format(pluralize(count, "run"))
+            question = QUESTIONS.get(verb, f"{verb.capitalize()} {{}}?")
+            question = question.format(pluralize(count, "run"), **options)
             self.confirm("\n".join([*consequences, question]), options)
         changed = failed = 0
         with ProgressBar(len(chosen.ids), self.stderr) as progress:
