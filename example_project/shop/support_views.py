@@ -40,12 +40,16 @@ def question(request: HttpRequest, run_id: str) -> HttpResponse:
 @require_GET
 def events(request: HttpRequest, run_id: str) -> StreamingHttpResponse:
     """Stream the agent's progress as server-sent events, until it has answered."""
-    return StreamingHttpResponse(_stream_events(_check_run_id(run_id)), content_type="text/event-stream")
+    last_id = request.headers.get("Last-Event-ID", "")  # A browser sends this when it reconnects.
+    seen = int(last_id) if last_id.isdecimal() and len(last_id) < 10 else 0
+    stream = _stream_events(_check_run_id(run_id), seen)
+    return StreamingHttpResponse(stream, content_type="text/event-stream")
 
 
-def _stream_events(run_id: str) -> Iterator[str]:
-    for value in read_stream(run_id, "support"):
-        yield f"data: {json.dumps(value)}\n\n"
+def _stream_events(run_id: str, seen: int) -> Iterator[str]:
+    yield ": connected\n\n"  # The server holds back the headers until there is something to send.
+    for position, value in enumerate(read_stream(run_id, "support", seen), seen + 1):
+        yield f"id: {position}\ndata: {json.dumps(value)}\n\n"
     yield f"event: end\ndata: {json.dumps(progress.get_question(run_id).apology)}\n\n"
 
 

@@ -44,6 +44,17 @@ class SupportTests(TestCase):
         answer = "".join(value.get("text", "") for value in values)
         assert answer.strip().endswith(f"Order {self.order.number} for €{self.order.total} is placed.")
 
+    def test_a_browser_that_reconnects_gets_only_what_it_has_missed(self) -> None:
+        url = f"{self.ask('Where is my print?')}events/"
+
+        def read(last_id: str) -> list[bytes]:
+            return self.client.get(url, headers={"Last-Event-ID": last_id}).getvalue().split(b"\n\n")
+
+        comment, *events = read("")
+        assert events[1].startswith(b"id: 2\n")
+        assert read("2") == [comment, *events[2:]]
+        assert read("-1") == read("two") == [comment, *events]
+
     def approve_refund(self) -> str:
         """Ask for a refund, approve it, and return the answer."""
         run_id = self.ask("My print arrived torn").split("/")[-2]

@@ -53,19 +53,23 @@ function finish({ data }) {
   if (apology) add(apology, "support", "failed");
 }
 
-// EventSource gives up after an error page, so this reconnects by itself. Each stream starts from the beginning.
+function clear() {
+  list.replaceChildren();
+  requests.clear();
+}
+
+// After a lost connection, an EventSource continues where it was. After an error page it gives up, so a new one
+// starts from the beginning.
 function listen() {
   const events = new EventSource(list.dataset.events);
+  events.addEventListener("open", clear, { once: true });
   events.onopen = () => {
-    list.replaceChildren();
-    requests.clear();
     stale.hidden = true;
   };
   events.onmessage = show;
   events.onerror = () => {
-    events.close();
     stale.hidden = false;
-    setTimeout(listen, RETRY_DELAY);
+    if (events.readyState === EventSource.CLOSED) setTimeout(listen, RETRY_DELAY);
   };
   events.addEventListener("end", (event) => {
     events.close();
