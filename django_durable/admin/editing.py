@@ -37,6 +37,8 @@ class EditForm(ModelForm):
         self.kept: list[str] = []  # the fields that only someone else has changed
         for field in self.fields.values():
             field.show_hidden_initial = not self.instance._state.adding
+            # Back would put old input into a fresh page, where it would pass for a new change.
+            field.widget.attrs["autocomplete"] = "off"
 
     def full_clean(self) -> None:
         if not self.is_bound or self.instance._state.adding:
@@ -132,7 +134,7 @@ class EditableAdmin(DurableAdmin):
 
     def report_deleted(self, request: HttpRequest, key: str) -> None:
         text = _("%(kind)s '%(name)s' no longer exists.") % {"kind": self.opts.verbose_name, "name": key}
-        self.message_user(request, text, messages.WARNING)
+        self.message_user(request, text, messages.ERROR)
 
     def get_deleted_objects(self, objs: Any, request: HttpRequest) -> Any:
         """Give the reason for each row that has to stay, for which Django would blame the permissions."""

@@ -60,3 +60,17 @@ def test_a_form_that_is_reached_with_back_keeps_what_someone_else_has_saved(hand
     hands.click("button", "Save", exact=True)
     hands.sees("was changed successfully")
     assert Queue.objects.values_list("concurrency", "worker_concurrency").get(pk="letters") == (5, 2)
+
+
+def test_back_does_not_bring_back_a_value_that_someone_else_has_replaced(hands):
+    Queue.objects.set("letters", concurrency=5)
+    page = hands.open(f"{ADMIN}queue/letters/change/").page
+    page.fill("#id_concurrency", "6")
+    hands.click("button", "Save", exact=True)
+    hands.sees("was changed successfully")
+    Queue.objects.set("letters", concurrency=8)
+    page.go_back()
+    page.fill("#id_worker_concurrency", "2")
+    hands.click("button", "Save", exact=True)
+    hands.sees("was changed successfully")
+    assert Queue.objects.values_list("concurrency", "worker_concurrency").get(pk="letters") == (8, 2)
