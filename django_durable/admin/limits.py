@@ -120,8 +120,7 @@ class LimitAdmin(EditableAdmin, DeclarableAdmin):
         words = {"key": key, "time": format_time(until)}
         if until == before:
             text = _("Limit key '%(key)s' is already on hold until %(time)s. To shorten that, lift it first.")
-            self.message_user(request, text % words, messages.WARNING)
-            return
+            raise forms.ValidationError(text % words)
         text = _("Limit key '%(key)s' is on hold until %(time)s.") % words
         log(request, [Limit(key=key)], text)
         doubt = self._find_doubt(key)
@@ -140,13 +139,11 @@ class LimitAdmin(EditableAdmin, DeclarableAdmin):
         return _("This key has no limit and no queued runs, so check its spelling.")
 
     def _lift(self, request: HttpRequest, key: str) -> None:
-        if Limit.objects.using(self.using).lift(key):
-            text = _("Lifted the hold on limit key '%(key)s'.") % {"key": key}
-            log(request, [Limit(key=key)], text)
-            self.message_user(request, text, messages.SUCCESS)
-        else:
-            text = _("Limit key '%(key)s' was not on hold.") % {"key": key}
-            self.message_user(request, text, messages.WARNING)
+        if not Limit.objects.using(self.using).lift(key):
+            raise forms.ValidationError(_("Limit key '%(key)s' was not on hold.") % {"key": key})
+        text = _("Lifted the hold on limit key '%(key)s'.") % {"key": key}
+        log(request, [Limit(key=key)], text)
+        self.message_user(request, text, messages.SUCCESS)
 
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None

@@ -46,7 +46,7 @@ def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
                 messages.success(request, text)
             else:
                 text = _("'%(name)s' was not paused.") if is_resume else _("'%(name)s' was already paused.")
-                messages.warning(request, text % {"name": name})
+                messages.error(request, text % {"name": name})
             return redirect(back(request, url))
     reasons = [explain_pause(pause) for pause in read_pauses(routing.current())]
     is_task = workflows.is_task(name)

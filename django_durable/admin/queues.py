@@ -118,7 +118,7 @@ class QueueAdmin(EditableAdmin, DeclarableAdmin):
             if verb(queue.name):
                 switched.append(queue)
             else:
-                self.message_user(request, UNCHANGED[name] % {"name": queue.name}, messages.WARNING)
+                self.message_user(request, UNCHANGED[name] % {"name": queue.name}, messages.ERROR)
         if count := len(switched):
             log(request, switched, done)
             text = ngettext("%(count)s queue %(done)s.", "%(count)s queues %(done)s.", count)

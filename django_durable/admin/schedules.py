@@ -57,7 +57,7 @@ def _action(function: str, description: Any, logged: str, done: Any, unchanged: 
                 log(request, [row], logged)
                 messages.success(request, done % {"name": row.name})
             else:
-                messages.warning(request, unchanged % {"name": row.name})
+                messages.error(request, unchanged % {"name": row.name})
 
     action.__name__ = function
     return action

@@ -54,7 +54,8 @@ def _submit(request: HttpRequest, respond: Callable[[], Any], using: str) -> Any
         for level, html in submission.messages:
             if (level, html) not in earlier:
                 messages.add_message(request, level, SafeString(html))
-        messages.info(request, _("This form had already been submitted, so nothing was done again."))
+        if submission.messages:  # Otherwise, the form may only have led to a question.
+            messages.info(request, _("This form had already been submitted, so nothing was done again."))
         return HttpResponseRedirect(submission.location)
     response = respond()
     added = _peek_at_messages(request)[len(earlier) :]

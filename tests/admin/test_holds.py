@@ -62,11 +62,11 @@ def test_a_hold_can_be_extended_but_says_that_it_shortens_none(hold):
     hold("stripe", "1h")
     before = read_holds("default")
     level, text = hold("stripe", "5m")
-    assert (level, read_holds("default")) == ("warning", before)
+    assert (level, read_holds("default")) == ("error", before)
     assert "already on hold" in text
     assert hold("stripe", "2h")[0] == "success"
 
 
 def test_only_the_first_lift_of_a_hold_is_a_success(hold):
     hold("stripe")
-    assert [hold("stripe", page="lift")[0] for _ in range(2)] == ["success", "warning"]
+    assert [hold("stripe", page="lift")[0] for _ in range(2)] == ["success", "error"]

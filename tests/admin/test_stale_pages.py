@@ -127,7 +127,7 @@ def test_an_overtaken_pause_or_resume_says_so(admin_client, model, action, in_li
         control.pause("mail")
         schedules.pause("mail")
     ((level, text),) = press(admin_client, model, action, in_list=in_list)
-    assert level == "warning"
+    assert level == "error"
     assert text.endswith("'mail' was already paused." if action == "pause" else "'mail' was not paused.")
     assert not LogEntry.objects.exists()
 
@@ -137,7 +137,7 @@ def test_an_overtaken_pause_or_resume_says_so(admin_client, model, action, in_li
 def test_an_action_on_a_deleted_row_says_so(admin_client, model, action, in_list):
     model.objects.filter(pk="mail").delete()
     ((level, text),) = press(admin_client, model, action, in_list=in_list)
-    assert level == "warning"
+    assert level == "error"
     assert "'mail' no longer exists" in text
     assert not WorkflowStatus.objects.exists()
 
@@ -145,8 +145,8 @@ def test_an_action_on_a_deleted_row_says_so(admin_client, model, action, in_list
 def test_an_overtaken_pause_or_resume_of_a_workflow_says_so(admin_client):
     url = f"{ADMIN}queue/pauses/"
     resumed = admin_client.post(f"{url}?resume=report", follow=True)
-    assert list_messages(resumed) == [("warning", "'report' was not paused.")]
+    assert list_messages(resumed) == [("error", "'report' was not paused.")]
     control.pause_workflows("report")
     paused = admin_client.post(url, {"name": "report"}, follow=True)
-    assert list_messages(paused) == [("warning", "'report' was already paused.")]
+    assert list_messages(paused) == [("error", "'report' was already paused.")]
     assert not LogEntry.objects.exists()

@@ -180,9 +180,38 @@ def test_a_form_can_be_submitted_again_after_a_refusal(admin_client):
     assert told(retry.submit(admin_client)) == ["1 run retried."]
 
 
+@pytest.mark.parametrize(
+    ("page", "label", "overtake", "restore"),
+    [
+        ("queue/mail/change/", "Pause", control.pause, control.unpause),
+        ("schedule/mail/change/", "Pause", schedules.pause, schedules.resume),
+        ("queue/pauses/?name=mail", "Pause", control.pause_workflows, control.unpause_workflows),
+        ("limit/", "Lift hold", Limit.objects.lift, lambda key: Limit.objects.hold(key, 60)),
+    ],
+)
+def test_a_form_that_was_overtaken_does_not_count_as_used(admin_client, page, label, overtake, restore):
+    QueueFactory(name="mail")
+    schedules.set("mail", workflow(name="mail", schedulable=True)(lambda: None), every=3600)
+    Limit.objects.hold("mail", 60)
+    form = open_form(admin_client, ROOT + page, label)
+    overtake("mail")
+    form.submit(admin_client)
+    restore("mail")
+    assert REPEATED not in told(form.submit(admin_client))
+    assert LogEntry.objects.count() == 1
+
+
 def test_the_messages_of_a_repeated_form_are_shown_once(admin_client, fork):
     admin_client.post(fork.address, fork.values)
     assert told(fork.submit(admin_client)) == ["1 run forked.", REPEATED]
+
+
+def test_a_repeated_form_that_only_leads_to_a_question_does_not_seem_to_have_acted(admin_client):
+    run_in(Status.ERROR)
+    form = open_form(admin_client, f"{RUNS}?status=ERROR", "retry")
+    for _ in range(2):
+        question = form.submit(admin_client, select_across="1")
+        assert (question.context["title"], told(question)) == ("Retry 1 run?", [])
 
 
 def test_old_submissions_are_deleted(admin_client, fork):
