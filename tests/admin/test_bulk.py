@@ -281,3 +281,13 @@ def test_a_bulk_action_with_an_empty_or_invalid_search_term_changes_no_run(admin
     queued()
     admin_client.post(ask(admin_client, "cancel", q=term).context["address"])
     assert statuses() == [Status.ENQUEUED]
+
+
+@pytest.mark.usefixtures("_few_at_once")
+def test_a_bulk_action_cannot_be_run_again_with_another_command_or_user(admin_client):
+    failed(3)
+    page = admin_client.post(ask(admin_client, "retry", status="ERROR").context["address"]).url
+    arguments = '{"args": ["cancel", {"queue": "default"}, null, "someone else", 1]}'
+    response = admin_client.post(page.replace("/change/", "/again/"), {"arguments": arguments}, follow=True)
+    assert "use the buttons above their list" in response.text
+    assert WorkflowStatus.objects.count() == 4
