@@ -90,6 +90,13 @@ def test_each_page_fits_the_screen_and_all_its_controls_can_be_clicked(hands, wi
     assert {address: found for address, found in faults.items() if found} == {}
 
 
+def test_the_choices_of_a_filter_do_not_overlap_on_a_phone(hands):
+    hands.page.set_viewport_size({"width": 390, "height": 900})
+    choices = hands.open(f"{ADMIN}workflowstatus/").page.locator("#changelist-filter li")
+    assert choices.count() > 20
+    assert choices.evaluate_all("all => all.filter(each => each.scrollWidth > each.clientWidth + 1)") == []
+
+
 def test_each_tab_leads_to_a_page_with_all_tabs(hands):
     tabs = hands.open().page.locator(".durable-tabs nav a")
     for label in tabs.all_inner_texts():
