@@ -272,8 +272,8 @@ def test_a_bulk_action_shows_its_progress_with_encryption_enabled(pay, drain, ad
     monkeypatch.setattr("django_durable.admin.runs.bulk.AT_ONCE", 0)
     ExecutorFactory()
     run = pay.using(delay=60).enqueue("card")
-    question = admin_client.get(f"{RUNS}ask/cancel/?status=DELAYED", follow=True)
+    question = admin_client.get(f"{RUNS}ask/start_now/?status=DELAYED", follow=True)
     bulk = admin_client.post(question.context["address"]).url
     drain()
-    assert run.status == Status.CANCELLED
+    assert run.status == Status.WAITING
     assert admin_client.get(bulk).context["durable"]["progress"].changed == 1
