@@ -87,8 +87,8 @@ def parse_search(term: str, using: str) -> tuple[str, str]:
 
 
 def _trim(text: str) -> str:
-    """Remove the quotes around a pasted text, and the ellipsis that shows where it was cut short."""
-    text = text.strip()
+    """Remove the quotes around a pasted text, the ellipsis where it was cut, or a period after a number."""
+    text = re.sub(r"(?<=\d)[.,]$", "", text.strip())
     if len(text) > 1 and text[0] in QUOTES and text[-1] in QUOTES:
         text = text[1:-1].strip()
     return text.removeprefix("...").removesuffix("...").strip(ELLIPSIS).strip()

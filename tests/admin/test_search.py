@@ -129,6 +129,26 @@ def test_the_end_time_filter_uses_the_current_time_zone_and_applies_to_bulk_acti
     assert find(admin_client, status="ENQUEUED") == ["05", "39"]
 
 
+def test_a_number_is_found_with_the_punctuation_of_its_sentence(admin_client):
+    for number in (45, 46):
+        run_in(id=f"order-{number}", attributes={"number": f"W-000{number}"})
+    for term in ("W-00045.", " w-00045, ", "order-45."):
+        assert find(admin_client, q=term) == ["order-45"]
+
+
+def test_an_ambiguous_time_shows_its_readings_and_its_field_accepts_one(admin_client, settings):
+    settings.TIME_ZONE = "Europe/Berlin"
+    readings = ["2026-10-25T02:30:00+02:00", "2026-10-25T02:30:00+01:00"]
+    assert " or ".join(readings) in admin_client.get(LIST, {"ended_after": "2026-10-25T02:30"}).text
+    for typed, kind in [
+        ("2026-10-25T02:30", "text"),
+        (readings[1], "text"),
+        ("2026-10-25T03:30", "datetime"),
+    ]:
+        page = admin_client.get(LIST, {"ended_after": typed}).text
+        assert re.search(f'<input type="{kind}[^>]* name="ended_after" value="{re.escape(typed)}"', page)
+
+
 @pytest.mark.parametrize(
     ("term", "found"),
     [

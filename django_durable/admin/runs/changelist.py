@@ -236,16 +236,13 @@ class BoundedList(RowLinks):
         return str(self.get_query_string({"status": status, ORDER_VAR: None, COUNTS_VAR: None}))
 
     @property
-    def time_range(self) -> dict[str, str]:
-        """The values of the time range fields that are set, in the current time zone."""
-        moments = {name: instant(self.chosen.filters.get(name, "")) for name in RANGE_FILTERS}
-        return {
-            name: localtime(moment)
-            .replace(tzinfo=None)
-            .isoformat(timespec="seconds" if moment.second else "minutes")
-            for name, moment in moments.items()
-            if moment
-        }
+    def time_range(self) -> dict[str, SafeString]:
+        """The input of each end of the time range."""
+        return {name: _render_time_input(name, self.chosen.filters.get(name, "")) for name in RANGE_FILTERS}
+
+    @property
+    def has_time_range(self) -> bool:
+        return not self.chosen.filters.keys().isdisjoint(RANGE_FILTERS)
 
     @property
     def hidden_fields(self) -> list[tuple[str, str]]:
@@ -272,6 +269,16 @@ class BoundedList(RowLinks):
         longest = at - datetime.fromtimestamp(0, UTC)
         earlier = {name: at - min(FURTHER * (at - cutoff), longest) for name, cutoff in self.cutoffs.items()}
         return str(self.get_query_string({name: cutoff.isoformat() for name, cutoff in earlier.items()}))
+
+
+def _render_time_input(name: str, value: str) -> SafeString:
+    """Render a picker, or a text input if the value is invalid, or ambiguous without its offset."""
+    local = ""
+    if bound := instant(value):
+        local = localtime(bound).replace(tzinfo=None).isoformat("T", "seconds" if bound.second else "minutes")
+    if value and not instant(local, assume_local=True):
+        return format_html('<input type="text" size="25" name="{}" value="{}">', name, value)
+    return format_html('<input type="datetime-local" step="any" name="{}" value="{}">', name, local)
 
 
 def format_message(error: str | None, workflow: str) -> str:

@@ -33,6 +33,7 @@ from django_durable.core.states import (
     Status,
 )
 from django_durable.database import statements
+from django_durable.exceptions import InvalidOption
 from django_durable.inspection.filters import Filters, build_condition
 from django_durable.inspection.search import (
     BROAD,
@@ -289,10 +290,14 @@ def _bound(argument: str, words: Any) -> Filter:
     """Build a URL filter for one end of a time range."""
 
     def describe(value: str, using: str) -> str:
-        moment = instant(value)
-        if moment is None:
-            return _("invalid time '%(time)s'") % {"time": value}
-        return str(words) % {"time": format_time(moment)}
+        if moment := instant(value):
+            return str(words) % {"time": format_time(moment)}
+        text = _("invalid time '%(time)s'") % {"time": value}
+        try:
+            read_instant(value, deletes=True)
+        except InvalidOption as error:
+            return f"{text} ({error})"
+        return text
 
     return Filter(argument, describe, lambda value, at: instant(value))
 
