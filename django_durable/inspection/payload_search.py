@@ -19,9 +19,11 @@ from django.db.models.lookups import IRegex
 
 from django_durable import registry
 from django_durable.core.adapters import adapters
+from django_durable.core.states import Status
 from django_durable.exceptions.messages import legible
 from django_durable.inspection.arguments import list_parameters, name_positions
 from django_durable.models.fields import ErrorCause
+from django_durable.runs.stats import IsRetryingStep
 
 # A search reads as much of a payload as the admin's pages do.
 INPUT, ERROR = Left("input", 20_000), Left("error", 200_000)
@@ -77,17 +79,35 @@ def _to_stored_pattern(text: str) -> str:
 
 
 def has_error_text(text: str) -> Q:
-    """Build a filter for the runs whose error message contains `text`, which may begin with its class."""
+    """Build a filter for the runs whose error message contains `text`, which may begin with its class.
 
-    def has_message(pattern: str) -> Q:
-        # The key that follows tells the message from an attribute of the exception that has the same name.
-        return Q(IRegex(ERROR, f'"message": ?"{pattern}{IN_STRING}", ?"(notes|cause|traceback)"'))
-
-    found = has_message(IN_STRING + _to_stored_pattern(text))
+    The error can also be that of a step that is being retried.
+    """
+    in_step = _to_message_pattern(text)
+    found = Q(IRegex(ERROR, in_step))
     if shown := re.fullmatch(r"(?:[\w.]+[.:])?(\w+):?\s+(.+)", text, re.DOTALL):
-        has_class = Q(IRegex(ErrorCause("error"), f"{to_pattern(shown[1])}$"))
-        found |= has_class & has_message(IN_STRING + _to_stored_pattern(shown[2]))
-    return Q(error__isnull=False) & found
+        name, message = to_pattern(shown[1]), _to_message_pattern(shown[2])
+        found |= Q(IRegex(ErrorCause("error"), f"{name}$")) & Q(IRegex(ERROR, message))
+        in_step += f'|"type": ?"[^"]*{name}".*{message}'
+    return Q(error__isnull=False) & found | has_failing_step(in_step)
+
+
+def _to_message_pattern(text: str) -> str:
+    # The key that follows tells the message from an attribute of the exception that has the same name.
+    return f'"message": ?"{IN_STRING}{_to_stored_pattern(text)}{IN_STRING}", ?"(notes|cause|traceback)"'
+
+
+class _IsRetryingStep(IsRetryingStep):
+    # OFFSET makes PostgreSQL look up the steps of each run, instead of reading those of all runs at once.
+    template = f"{IsRetryingStep.template.removesuffix(')')} OFFSET 0)"
+    # A retry record holds each error as a JSON string, whose quotes and backslashes are escaped once more.
+    arg_joiner = r""" AND regexp_replace(s.output, '\\(["\\])', '\1', 'g') ~* """
+
+
+def has_failing_step(pattern: str) -> Q:
+    """Build a filter for the runs that are retrying a step whose record matches a regular expression."""
+    in_ascii = re.sub(r"[^\x00-\x7f]", lambda each: re.escape(json.dumps(each[0])[1:-1]), pattern)
+    return Q(status__in=(Status.PENDING, Status.WAITING)) & Q(_IsRetryingStep("pk", Value(in_ascii)))
 
 
 def _split_words(text: str) -> list[str]:

@@ -29,6 +29,7 @@ from django_durable.inspection.payload_search import (
     has_argument_text,
     has_attribute_text,
     has_error_text,
+    has_failing_step,
     to_pattern,
 )
 from django_durable.models import Queue, WorkflowStatus
@@ -37,7 +38,7 @@ from django_durable.models.fields import ErrorCause, ErrorType
 from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.row_keys import build_row_keys
 from django_durable.runs.reasons.causes import format_error_type
-from django_durable.runs.stats import IsRetryingStep, has_status
+from django_durable.runs.stats import has_status
 from django_durable.runs.stops import format_mark
 
 MAX_QUEUES = 1000  # queues in which a deduplication id is searched
@@ -224,19 +225,11 @@ def has_error(name: str) -> Q:
     return stored if name == RETRIES_EXHAUSTED else cause & stored  # Only the cause has an index.
 
 
-class _IsRetryingStep(IsRetryingStep):
-    # OFFSET makes PostgreSQL look up the steps of each run, instead of reading those of all runs at once.
-    template = f"{IsRetryingStep.template.removesuffix(')')} OFFSET 0)"
-
-
 def _is_retrying(name: str) -> Q:
     """Build a filter for the runs that are being retried, where `name` is the failing step or error class."""
-    # A retry record holds each error as a JSON string, in which the quotes are escaped.
-    error = rf'"\{{\\"type\\": ?\\"([^"]*[:.])?{to_pattern(name)}\\"'
+    error = rf'"\{{"type": ?"([^"]*[:.])?{to_pattern(name)}"'
     step = f'"step": ?{re.escape(json.dumps(name))}'
-    in_step = Q(status__in=(Status.PENDING, Status.WAITING)) & Q(
-        _IsRetryingStep("pk", Value(f"(?i){error}|{step}"))
-    )
+    in_step = has_failing_step(f"{error}|{step}")
     is_delayed = Q(Exact(ErrorCause("error"), Value(name)), status=Status.DELAYED)
     return (is_delayed | in_step) & has_status(RETRYING)
 

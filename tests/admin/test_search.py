@@ -136,6 +136,20 @@ def test_a_number_is_found_with_the_punctuation_of_its_sentence(admin_client):
         assert find(admin_client, q=term) == ["order-45"]
 
 
+def test_the_error_of_a_step_that_is_being_retried_is_found(admin_client, settings):
+    error = ConnectionError('Connection refused by "carrier"\nin Zürich')
+    run_in(
+        Status.WAITING, id="a", does=lambda: call_step("book", raised=error, max_attempts=2, interval=1800)
+    )
+    run_in(Status.WAITING, id="b", does=back_off)
+    for term in ("connection refused", 'by "carrier" in ZÜRICH', "ConnectionError: Connection refused"):
+        assert find(admin_client, q=term) == ["a"]
+    for term in ("message", "builtins", "KeyError: Connection refused"):
+        assert find(admin_client, q=term) == []
+    settings.DURABLE = {"REDACT": f"{__name__}.hide_everything"}
+    assert find(admin_client, q="connection refused") == []
+
+
 def test_an_ambiguous_time_shows_its_readings_and_its_field_accepts_one(admin_client, settings):
     settings.TIME_ZONE = "Europe/Berlin"
     readings = ["2026-10-25T02:30:00+02:00", "2026-10-25T02:30:00+01:00"]
