@@ -136,7 +136,7 @@ WORDINGS = {
         gettext_noop("with an undo that has not succeeded"),
         gettext_noop(
             "its undo has not succeeded. Retry or resume the undo. If you have reversed the steps yourself, "
-            "have someone delete it on the server with `manage.py durable_runs delete %(undo)s`"
+            "have someone delete it on the server with 'manage.py durable_runs delete %(undo)s'"
         ),
     ),
     RefusalCause.CHILD_NOT_UNDONE: Wording(
