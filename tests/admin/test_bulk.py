@@ -64,7 +64,7 @@ def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client
 def test_a_background_bulk_action_finds_runs_by_a_search_term_that_contains_an_equals_sign(admin_client):
     failed(3, raised=ConnectionError("status=502"))
     admin_client.post(ask(admin_client, "retry", q="status=502").context["address"])
-    execute_claimed(claim(WorkflowStatus.objects.get(name=bulk.NAME), ExecutorFactory().pk))
+    execute_claimed(claim(WorkflowStatus.objects.get(name=bulk.BULK_WORKFLOW), ExecutorFactory().pk))
     assert statuses(name="admin.job") == [Status.ENQUEUED]
 
 
@@ -74,7 +74,7 @@ def test_a_background_bulk_action_can_select_the_interrupted_runs(admin_client):
     WorkflowStatus.objects.update(activity=[{"event": "interrupt"}])
     failed(1)
     admin_client.post(ask(admin_client, "retry", interrupted="1").context["address"])
-    execute_claimed(claim(WorkflowStatus.objects.get(name=bulk.NAME), ExecutorFactory().pk))
+    execute_claimed(claim(WorkflowStatus.objects.get(name=bulk.BULK_WORKFLOW), ExecutorFactory().pk))
     assert statuses(name="admin.job", queue="mail") == [Status.ENQUEUED]
     assert statuses(name="admin.job", queue="default") == [Status.ERROR]
 
@@ -102,7 +102,7 @@ def test_a_large_bulk_action_enqueues_a_background_run_and_redirects_to_that_run
     failed(5, queue="mail")
     response = admin_client.post(ask(admin_client, "retry", queue="mail").context["address"], follow=True)
     assert statuses(queue="mail") == [Status.ERROR]
-    run = WorkflowStatus.objects.get(name=bulk.NAME)
+    run = WorkflowStatus.objects.get(name=bulk.BULK_WORKFLOW)
     assert response.request["PATH_INFO"] == reverse("admin:durable_workflowstatus_change", args=[run.pk])
     assert LogEntry.objects.get().object_id == run.pk
 
@@ -121,7 +121,7 @@ def test_a_background_bulk_action_counts_the_runs_that_it_changes_and_those_that
     page = admin_client.get(
         reverse(
             "admin:durable_workflowstatus_change",
-            args=[WorkflowStatus.objects.get(name=bulk.NAME).pk],
+            args=[WorkflowStatus.objects.get(name=bulk.BULK_WORKFLOW).pk],
         )
     )
     progress = page.context["durable"]["progress"]
@@ -137,7 +137,7 @@ def test_the_confirmation_page_warns_if_no_worker_can_execute_a_background_bulk_
     question = ask(admin_client, "retry", status="ERROR")
     assert "durable_runs" not in question.text
     admin_client.post(question.context["address"])
-    assert WorkflowStatus.objects.get(name=bulk.NAME).queue == "mail"
+    assert WorkflowStatus.objects.get(name=bulk.BULK_WORKFLOW).queue == "mail"
 
 
 @pytest.mark.slow
@@ -251,7 +251,7 @@ class TestErrorInOneRun:
         run = bulk.start("cancel", ChosenRuns({"queue": "mail"}, timezone.now()), CommandInput(by="ann"), 5)
         address = f"{LIST}{run.id}/change/"
         drain()
-        assert statuses(name=bulk.NAME) == [Status.SUCCESS]
+        assert statuses(name=bulk.BULK_WORKFLOW) == [Status.SUCCESS]
         assert statuses(pk__in=list("acde")) == [Status.CANCELLED]
         page = admin_client.get(address)
         progress = page.context["durable"]["progress"]

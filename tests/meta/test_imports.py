@@ -132,7 +132,7 @@ from django_durable.registry import workflows
 admin = ["django.contrib.admin", "django.contrib.auth", "django.contrib.contenttypes"]
 settings.configure(INSTALLED_APPS=[*admin, "django_durable"])
 django.setup()
-print(workflows.knows({bulk.NAME!r}))
+print(workflows.knows({bulk.BULK_WORKFLOW!r}))
 """
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
     assert done.stdout == "True\n", done.stderr

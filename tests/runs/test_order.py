@@ -104,7 +104,7 @@ def test_a_bulk_action_keeps_the_order_across_batches(receiver, admin_client, mo
     monkeypatch.setattr(bulk, "AT_ONCE", at_once)
     address = reverse("admin:durable_workflowstatus_ask", args=[verb], query={"name": "deliver"})
     admin_client.post(admin_client.get(address).context["address"], {"from_step": 1})
-    assert WorkflowStatus.objects.filter(name=bulk.NAME).exists() == (at_once == 2)
+    assert WorkflowStatus.objects.filter(name=bulk.BULK_WORKFLOW).exists() == (at_once == 2)
     assert receiver.receive() == EVENTS
 
 
