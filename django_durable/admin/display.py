@@ -26,7 +26,7 @@ from django.utils.timezone import get_current_timezone, is_aware, localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable.core.durations import LONGEST_DURATION, in_brief, in_whole_units, in_words, read
+from django_durable.core.durations import in_brief, in_whole_units, in_words, read
 from django_durable.core.states import FINAL, PARKED, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
@@ -220,9 +220,6 @@ class LengthField(forms.DurationField):
             return
         if value <= timedelta():
             raise ValidationError(_("Enter a duration that is longer than zero."))
-        if value > LONGEST_DURATION:
-            text = _("Enter a duration of at most %(days)s days.")
-            raise ValidationError(text, params={"days": LONGEST_DURATION.days})
 
 
 def with_dots_restored(view: Callable[..., Any]) -> Callable[..., Any]:

@@ -104,7 +104,7 @@ class TestQueueLimits:
             ({"rate_period": "60"}, "rate_limit", "both"),
             ({"rate_limit": 5, "rate_period": "0"}, "rate_period", "longer than zero"),
             ({"rate_limit": 5, "rate_period": "-60"}, "rate_period", "longer than zero"),
-            ({"rate_limit": 5, "rate_period": "999999999 00:00:00"}, "rate_period", "at most"),
+            ({"rate_limit": 5, "rate_period": "999999999 00:00:00"}, "rate_period", "the maximum is"),
             ({"rate_limit": 5, "rate_period": "soon"}, "rate_period", "30s, 1m, 1h30m or 1d."),
             (
                 {"rate_limit": 1, "rate_period": "1s"}
