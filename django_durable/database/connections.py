@@ -38,11 +38,18 @@ def connecting(connection: Any) -> Iterator[None]:
         raise connection.Database.OperationalError(f"connection failed: {error!r}") from error
 
 
+@contextmanager
+def _creating_pool(connection: Any) -> Iterator[None]:
+    """Like `connecting()`, but raise Django's error, because it doesn't convert the driver's there."""
+    with connection.wrap_database_errors, connecting(connection):
+        yield
+
+
 def watch_connects(connection: Any) -> None:
     """Apply `connecting()` whenever this connection object connects, or creates its pool."""
-    for name in ("connect", "get_connection_params"):
+    for name, watching in (("connect", connecting), ("get_connection_params", _creating_pool)):
         if name not in vars(connection):
-            setattr(connection, name, connecting(connection)(getattr(connection, name)))
+            setattr(connection, name, watching(connection)(getattr(connection, name)))
 
 
 def get_driver_connection(using: str) -> Any:

@@ -81,12 +81,14 @@ TOKEN_BACKEND = """
 SLOW_TOKEN = """
     from unittest import mock
 
-    @step(isolated=True, soft_timeout=0.5, soft_timeout_error=ZeroDivisionError)
+    from django_durable.exceptions import SoftTimeout
+
+    @step(isolated=True, soft_timeout=0.5)
     def wait_for_token():
         with mock.patch.object(Path, "read_text", lambda path: time.sleep(60)):
             try:
                 connection.ensure_connection()
-            except ZeroDivisionError:
+            except SoftTimeout:
                 return "cleaned up"
 
     @workflow(name="slow token")
