@@ -204,6 +204,8 @@ class ScheduleAdmin(EditableAdmin):
     def run_options(self, row: Schedule) -> str:
         options = {"queue": row.queue_of_runs, **row.options}
         options.pop("attributes", None)  # They need the permission to view payloads.
+        if options.get("deduplication_id") == (row.inherited or {}).get("deduplication_id"):
+            options.pop("deduplication_id", None)  # It is made of the arguments.
         return ", ".join(f"{name} = {format_value(value)}" for name, value in options.items())
 
     @admin.display(description=gettext_lazy("state"))
