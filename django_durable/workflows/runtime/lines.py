@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import time
 from collections.abc import Iterable
 from contextvars import ContextVar
 from types import FrameType
@@ -15,6 +16,7 @@ from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.runtime.own_code import is_own_code
 
 UNKNOWN_LINE = "by an async call"
+MAX_WAIT_FOR_LOOP = 0.5  # seconds
 
 # The asyncio task of isolated code, whose process doesn't track the others.
 main_task: ContextVar[asyncio.Task[Any] | None] = ContextVar("durable_main_task", default=None)
@@ -37,10 +39,17 @@ def find_current_line() -> str:
         return find_project_line(frames) or UNKNOWN_LINE
     # Under drain(), the thread that works for the event loop has the test's own frames further up.
     on_thread = _stop_at_thread_entry(frames)
-    awaiting = (frame for _, frame in reversed(list_awaits(task)))
-    return (
-        find_project_line(on_thread) or find_project_line(awaiting) or (scope and scope.line) or UNKNOWN_LINE
-    )
+    return find_project_line(on_thread) or _find_awaiting_line(task) or (scope and scope.line) or UNKNOWN_LINE
+
+
+def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
+    # This thread may have got the call before the task has begun to wait for it.
+    deadline = time.monotonic() + MAX_WAIT_FOR_LOOP
+    while compat.get_running_loop() is None and time.monotonic() < deadline:
+        if not getattr(task.get_coro(), "cr_running", False):
+            break
+        time.sleep(0.001)
+    return find_project_line(frame for _, frame in reversed(list_awaits(task)))
 
 
 def _stop_at_thread_entry(frames: Iterable[FrameType]) -> Iterable[FrameType]:
