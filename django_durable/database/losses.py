@@ -46,6 +46,9 @@ def count_connection(connection: BaseDatabaseWrapper) -> None:
 def forget_losses(using: str) -> None:
     """Forget earlier reconnects, so that `has_lost_connection` reports only those that follow."""
     counted = _counts.by_alias[using]
+    if counted.last is not None and counted.last.connection is None:  # Another object may have its place.
+        in_use = connections.all(initialized_only=True)
+        counted.last = next((each for each in in_use if each.alias == using), None)
     is_open = counted.last is not None and counted.last.connection is not None
     counted.expected = counted.opened if is_open else counted.opened + 1
 
