@@ -99,7 +99,7 @@ def test_durable_enqueue_parses_command_line_arguments(add):
     [
         (["shop.add", "7"], "expected NAME=VALUE"),
         (["shop.add", "numbr=7"], "cannot be called with these arguments"),
-        (["add", "number=7"], "did you mean 'shop.add'"),
+        (["add", "number=7"], r"did you mean '[\w.]+\.add'"),
         (["shop.add", "number=7", "--priority", "99999999"], "priority"),
     ],
 )

@@ -54,9 +54,11 @@ def test_a_body_is_not_stored_and_using_it_raises_an_error(fail, kind):
     stored = store(error).request
     assert "hunter2" not in f"{vars(stored)}{encode_error(error)}"
     body = stored.body if fail is fail_in_requests else stored.content
-    for use in (len, list, bytes, parse_qs, lambda body: "pin" in body, lambda body: body.decode()):
+    for use in (len, list, bytes, lambda body: "pin" in body, lambda body: body.decode()):
         with pytest.raises((AttributeError, TypeError), match="it is a request's body"):
             use(body)
+    with pytest.raises((AttributeError, TypeError)):  # Its message depends on the version of Python.
+        parse_qs(body)
     assert (repr(stored), str(store(error))) == (repr(error.request), str(error))
     assert "not stored" in f"{body}"
 

@@ -100,7 +100,7 @@ looped.append(looped)
 deep: list[Any] = []
 for _ in range(5000):
     deep = [deep]
-LENGTHS: list[Any] = [-1, math.nan, math.inf, -math.inf, True, "60", [], Decimal(1), Silent()]
+LENGTHS: list[Any] = [-1, math.nan, math.inf, -math.inf, True, "soon", [], Decimal(1), Silent()]
 LENGTHS += [timedelta.max, timedelta(-1), 10**400, 10**5000]
 INSTANTS: list[Any] = [
     datetime(2026, 1, 1),

@@ -180,7 +180,7 @@ def test_a_bulk_cancel_does_not_cancel_the_undos_and_handlers_that_it_triggers(
     store.buy.enqueue_many([((order, "wait"), {}) for order in range(5)])
     drain()
     if where == "terminal":
-        assert "5 of them would be undone" in command("cancel", "--queue", "default", "--dry-run")
+        assert "5 runs will be undone" in command("cancel", "--queue", "default", "--dry-run")
         assert command("cancel", "--queue", "default") == "5 cancelled\n"
     else:
         question = ask(admin_client, "cancel", queue="default")
@@ -194,7 +194,9 @@ def test_a_cascading_cancel_counts_the_descendants_that_it_cancels_and_undoes(st
     run = workflow(name="parent")(lambda: store.buy(7, "wait")).enqueue()
     drain()
     assert "1 run will be undone" in admin_client.get(f"{LIST}{run.id}/do/cancel/").text
-    assert command("cancel", run.id, "--cascade", "--dry-run").startswith("2 would be cancelled\n1 of them")
+    told = command("cancel", run.id, "--cascade", "--dry-run")
+    assert told.startswith("2 would be cancelled\n")
+    assert "1 run will be undone" in told
     assert command("cancel", run.id, "--cascade") == "2 cancelled\n"
 
 

@@ -8,6 +8,7 @@ from django_durable import Status, control
 from django_durable.models import Queue
 from tests.admin.browser.conftest import ADMIN
 from tests.admin.runs import run_in
+from tests.support.waiting import until
 
 expect = pytest.importorskip("playwright.sync_api", reason="needs the package playwright").expect
 pytestmark = pytest.mark.slow
@@ -32,14 +33,14 @@ def test_a_refreshing_page_says_when_it_is_out_of_date_and_recovers(hands, addre
     expect(notice).to_be_hidden()
     for fault in FAULTS.values():
         page.route("**/durable/**", fault)
-        page.clock.fast_forward(6000)
-        expect(notice).to_be_visible()
+        until(lambda: page.clock.fast_forward(6000) or notice.is_visible())  # A list may still be loading.
         page.unroute("**/durable/**")
         if fault is FAULTS["maintenance page"]:
             expect(paused).to_have_count(0)
             control.pause("letters")
         page.clock.fast_forward(6000)
         expect(notice).to_be_hidden(timeout=20_000)
+        page.wait_for_timeout(500)  # A list begins to reload only now.
         page.wait_for_load_state("networkidle")
     expect(paused.first).to_be_visible(timeout=20_000)
     hands.complaints[:] = [text for text in hands.complaints if "Failed to load resource" not in text]

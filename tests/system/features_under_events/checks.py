@@ -6,6 +6,7 @@ from collections import Counter
 
 from django_durable import Status
 from tests.system.features_under_events import ledger
+from tests.system.features_under_events.events import EVENTS
 
 
 def check_cell(world, feature, event, health):
@@ -29,7 +30,8 @@ def check_effects(feature, event, run, counts):
     for item in feature.get_items(run):
         if not (run.status == Status.SUCCESS) <= counts["effect", item] <= most:
             yield f"had its effect {item} {counts['effect', item]} times"
-    if counts["reserve", ""] + counts["look up", ""] > 1:
+    starts_over = run.name == "Celery task" and event is EVENTS["retry"]  # It gets all its retries again.
+    if counts["reserve", ""] + counts["look up", ""] > 1 + starts_over:
         yield "repeated a recorded step"
     if run.completed_at:
         has_failed = run.status in (Status.ERROR, Status.CANCELLED)

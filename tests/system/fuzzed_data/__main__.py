@@ -38,6 +38,7 @@ from django.db import transaction
 from django_durable import send, set_event, step, workflow
 from django_durable.core import durations
 from django_durable.core.cron import Cron
+from django_durable.core.instants import time_zone
 from django_durable.exceptions import InvalidOption, PayloadUnreadable, ReferenceLost, UnknownModel
 from django_durable.payloads import errors, serializer
 from django_durable.payloads.error_state import MAX_REGISTERED
@@ -186,6 +187,7 @@ def main():
         loaded_classes()
         if "exports" in counts:
             read_export(json.dumps(real_export()))  # loads the modules that the commands need
+        time_zone("utc")  # lists the zones, once
         watch.install()
         passed = [
             fuzz(name, range(options.seed, options.seed + int(count))) for name, count in counts.items()

@@ -50,7 +50,8 @@ def test_a_worker_stores_steps_messages_and_child_runs_in_the_database_that_it_s
     if not is_listed:
         settings.DURABLE = {"SUSPEND_AFTER": 0}
     work_until_ended(runs, "--queue=bulk" if is_listed else "--database=second")
-    assert [run.result() for run in runs] == [[4, ["bulk"]]] * 2
+    queues = ["bulk"] if is_listed else ["bulk", "default"]  # An unlisted database gets a default queue.
+    assert [run.result() for run in runs] == [[4, queues]] * 2
     assert not WorkflowStatus.objects.exists()
 
 

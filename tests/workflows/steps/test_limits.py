@@ -429,7 +429,7 @@ class TestHold:
         assert (Ledger.objects.count(), run.status) == (1, Status.SUCCESS)
 
     @pytest.mark.parametrize(
-        "until", [None, "30", 1_800_000_000, datetime(2030, 1, 1), datetime.max.replace(tzinfo=UTC)]
+        "until", [None, "soon", 1_800_000_000, datetime(2030, 1, 1), datetime.max.replace(tzinfo=UTC)]
     )
     def test_blocking_a_limit_key_until_an_invalid_time_is_rejected(self, until):
         with pytest.raises(InvalidOption, match="until"):
