@@ -60,10 +60,8 @@ SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows',
         (
             SELECT d.id FROM durable_workflow_status AS d
             WHERE d.queue || '' = target.queue AND d.deduplication_id IS NOT NULL AND d.headers ? 'unique_call'
-                -- With a range and this order, only durable_unique_call needs no sort, whatever the statistics say.
-                AND d.headers ->> 'unique_call' BETWEEN w.headers ->> 'unique_call' AND w.headers ->> 'unique_call'
-                AND w.headers ? 'unique_call'
-            ORDER BY d.headers ->> 'unique_call' LIMIT 1
+                AND d.headers ->> 'unique_call' = w.headers ->> 'unique_call'
+                AND w.headers ? 'unique_call' -- For any other run, this skips the scan.
         ),
         -- A run that follows or replaces has given up the column. See durable_hold_new_run.
         (
