@@ -23,7 +23,7 @@ jobs:
           - { stage: docs, minutes: 3 }
           - { stage: package, minutes: 3 }
           - { stage: quick, minutes: 6 }
-          - { stage: oldest, minutes: 4 }
+          - { stage: oldest, minutes: 8 }
           - { stage: newest, minutes: 8 }
           - { stage: slow, minutes: 26 }
           - { stage: stack, minutes: 5 }
@@ -33,9 +33,8 @@ jobs:
           fetch-depth: 0 # Some tests take earlier releases from the history.
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
-      - uses: mamba-org/setup-micromamba@v2
-        if: matrix.stage == 'oldest' || matrix.stage == 'newest'
+          python-version: "3.15"
+      - uses: mamba-org/setup-micromamba@v2 # for the oldest Python and PostgreSQL
       - run: .ci/run ${{ matrix.stage }}
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
