@@ -52,10 +52,10 @@ def manage(*arguments: str) -> None:
 def time_command(command: list[str], declared: int) -> float:
     """Time a management command in a project that imports this many tasks when it loads."""
     functions = "".join(f"@task\ndef job_{number}(): pass\n" for number in range(declared))
-    Path("shop").mkdir()
-    Path("shop/tasks.py").write_text(f"from django.tasks import task\n{functions}")
-    Path("shop/models.py").write_text("import shop.tasks\n")
-    os.environ["BENCH_APP"] = "shop"
+    Path("declarations").mkdir()
+    Path("declarations/tasks.py").write_text(f"from django.tasks import task\n{functions}")
+    Path("declarations/models.py").write_text("import declarations.tasks\n")
+    os.environ["BENCH_APP"] = "declarations"
     manage("check")  # This compiles the modules.
     return time_call(manage, *command)
 
