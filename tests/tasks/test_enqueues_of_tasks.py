@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import re
+from datetime import timedelta
 
 import pytest
 from django.db import connection, transaction
@@ -216,3 +217,16 @@ def test_a_unique_call_keeps_the_deduplication_id_that_earlier_releases_compute(
     assert runs.get().deduplication_id == '["tests.tasks.jobs.bill", [], {"account": 7}]'
     runs.update(headers={"task": {"backend": "default", "run_after": None}})
     assert jobs.bill.enqueue(account=7).id == result.id
+
+
+@pytest.mark.parametrize("is_many", [False, True])
+def test_a_workflow_outlasts_the_timeout_of_the_task_that_has_enqueued_it(enqueue_task, is_many):
+    from tests.tasks import scripts
+
+    later = deliver.using(delay="3d")
+    scripts.functions["remind"] = lambda attempt: (
+        later.enqueue_many([(("reminder",), {})])[0].id if is_many else later.enqueue("reminder").id
+    )
+    scripts.call.using(timeout=60).enqueue("remind")
+    advance(timedelta(days=4))
+    assert done == ["reminder"]
