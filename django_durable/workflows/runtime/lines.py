@@ -7,6 +7,7 @@ import inspect
 import time
 from collections.abc import Iterable
 from contextvars import ContextVar
+from itertools import takewhile
 from types import FrameType
 from typing import Any
 
@@ -38,7 +39,7 @@ def find_current_line() -> str:
     if task is None:
         return find_project_line(frames) or UNKNOWN_LINE
     # Under drain(), the thread that works for the event loop has the test's own frames further up.
-    on_thread = _stop_at_thread_entry(frames)
+    on_thread = takewhile(lambda frame: compat.get_module_name(frame) != "asgiref.sync", frames)
     return find_project_line(on_thread) or _find_awaiting_line(task) or (scope and scope.line) or UNKNOWN_LINE
 
 
@@ -50,10 +51,3 @@ def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
             break
         time.sleep(0.001)
     return find_project_line(frame for _, frame in reversed(list_awaits(task)))
-
-
-def _stop_at_thread_entry(frames: Iterable[FrameType]) -> Iterable[FrameType]:
-    for frame in frames:
-        if compat.get_module_name(frame) == "asgiref.sync":
-            return
-        yield frame
