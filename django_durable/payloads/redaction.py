@@ -18,7 +18,6 @@ HIDDEN = "•••"
 
 
 def redacts() -> bool:
-    """Return whether the project has configured a redaction function."""
     return settings().redact is not None
 
 

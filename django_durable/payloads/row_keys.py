@@ -153,7 +153,6 @@ def _build_prefix(model: type[Model], using: str) -> str:
 
 
 def _build_keys(row: Any, name: str, is_strict: bool) -> list[RowKey]:
-    """Return the keys, such as "shop.order:7", that identify a row, or raise InvalidOption."""
     if type(row) is RowKey:
         return [row]
     if (reference := get_stored(row)) is not None:

@@ -125,7 +125,6 @@ def decode_call(text: str, tag: str) -> tuple[tuple[Any, ...], dict[str, Any]]:
 
 
 def _dump(value: Any, where: str, root: str, serializer: Serializer) -> str:
-    """Serialize a value, or raise NotSerializable or PayloadTooLarge."""
     try:
         text = serializer.dumps(value, where)
     except NotSerializable as error:

@@ -84,10 +84,6 @@ def _identify_handlers(owner: logging.Logger) -> dict[str, logging.Handler]:
 
 
 def _prepare_for_formatter(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord:
-    """Return the log record to format for this handler.
-
-    For `AdminEmailHandler`, which adds the traceback itself, that is a copy without the exception.
-    """
     if isinstance(handler, AdminEmailHandler):  # It writes the traceback itself.
         record = copy(record)
         record.exc_info = None

@@ -48,10 +48,7 @@ def call_async(
 
 
 def _release_main_thread_connections_until(ended: asyncio.Event) -> None:
-    """Close the main thread's idle database connections whenever other code is waiting for a connection.
-
-    This check repeats on the event loop until `ended` is set.
-    """
+    """Close the main thread's idle database connections whenever other code is waiting for a connection."""
     if not ended.is_set():
         if is_connection_wanted() and (main_thread := compat.get_parent_executor()) is not None:
             main_thread.submit(release_wanted_connections)

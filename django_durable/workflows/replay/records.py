@@ -91,10 +91,7 @@ def converted(operation: Operation, becomes: Callable[[Any], Any]) -> Operation:
 
 
 def at_once(result: Any) -> Operation:
-    """Wrap `result` in an `Operation` (the generator of a durable call) that returns it without waiting.
-
-    If `result` is callable, the generator calls it and returns its value.
-    """
+    """Return an `Operation` that returns `result`, or calls it, without waiting."""
     return result() if callable(result) else result
     yield
 
