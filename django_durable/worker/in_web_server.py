@@ -7,7 +7,6 @@ import logging
 import sys
 import threading
 from collections.abc import Awaitable, Callable
-from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -25,10 +24,6 @@ NO_LIFESPAN = (
     "This server sends no ASGI lifespan events, so the worker cannot drain when the server stops. Its runs "
     "will be recovered after its lease has expired. Enable lifespan events to avoid this."
 )
-NO_MEMORY_LIMIT = (
-    "max_memory is ignored inside a web server, because replacing a thread doesn't give memory back. Let the "
-    "server replace its processes, or use `manage.py run_queues`."
-)
 
 Application = Callable[[Any, Any, Any], Awaitable[None]]
 
@@ -39,7 +34,7 @@ class BackgroundWorker:
     """A worker on a thread of the current process. It doesn't survive a fork, so start it afterwards.
 
     It takes the options of `run_queues` as keywords, such as `slots=2` or `queue="mail"`. Here,
-    `shutdown_timeout` defaults to 20 seconds, and `max_memory` is ignored.
+    `shutdown_timeout` defaults to 20 seconds.
     """
 
     def __init__(self, *, database: str | None = None, **options: Any) -> None:
@@ -62,9 +57,7 @@ class BackgroundWorker:
         check_gevent()
         load_package()
         self._requests = StopRequests()
-        if self.options.max_memory is not None:
-            logger.warning(NO_MEMORY_LIMIT, extra={"event": "no_memory_limit"})
-        create_worker = partial(Worker, replace(self.options, max_memory=None), self._requests)
+        create_worker = partial(Worker, self.options, self._requests)
 
         def work(worker: Worker) -> None:
             watch_connects(connections[self.options.using])

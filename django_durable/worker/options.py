@@ -33,7 +33,7 @@ SHUTDOWN_TIMEOUT = 25.0
 # The upper bound for numeric options. A timeout of ten times as many seconds overflows in `threading`.
 LARGEST_NUMBER = 10**9
 # These options affect the whole process, so a worker on a thread can't use them.
-COMMAND_ONLY = {"child", "format", "metrics_port", "preload", "processes", "reload"}
+COMMAND_ONLY = {"child", "format", "max_memory", "metrics_port", "preload", "processes", "reload"}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -103,6 +103,7 @@ def test_a_background_worker_accepts_the_flags_of_the_command():
         ({"processes": 2}, TypeError, "run_queues"),
         ({"slots": 0}, InvalidOption, "slots"),
         ({"database": "missing"}, ImproperlyConfigured, "missing"),
+        ({"max_memory": 500}, TypeError, "run_queues"),
         ({"queue": "mail", "exclude": "mail"}, ImproperlyConfigured, "exclude"),
     ],
 )

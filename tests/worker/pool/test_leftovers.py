@@ -263,9 +263,9 @@ def test_an_async_run_is_requeued_if_the_event_loop_is_too_blocked_to_start_it(
 
 
 @pytest.mark.slow
-def test_a_background_worker_restarts_at_max_tasks_and_ignores_max_memory(start_worker, caplog):
+def test_a_background_worker_restarts_at_max_tasks(start_worker, caplog):
     caplog.set_level("INFO", "django_durable")
     runs = [echo.enqueue(number) for number in range(5)]
-    start_worker(max_tasks=2, max_memory=1)
+    start_worker(max_tasks=2)
     assert [run.result(timeout=LONGEST) for run in runs] == list(range(5))
-    assert (len(list_records(caplog, "recycled")), len(list_records(caplog, "no_memory_limit"))) == (2, 1)
+    assert len(list_records(caplog, "recycled")) == 2
