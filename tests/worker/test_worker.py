@@ -334,15 +334,6 @@ def test_an_outcome_is_logged_after_its_commit(caplog):
     assert committed == [Status.SUCCESS] * 5
 
 
-def test_a_worker_warns_if_its_poll_interval_is_at_least_as_long_as_its_lease(caplog):
-    with caplog.at_level(logging.WARNING, "django_durable"):
-        burst("--poll-interval=30")
-        assert events(caplog) == ["seldom"]
-        caplog.clear()
-        burst("--poll-interval=29")
-    assert events(caplog) == []
-
-
 @pytest.mark.slow
 def test_a_run_timeout_is_enforced_without_waiting_for_the_next_poll():
     let_go, times = threading.Event(), []

@@ -81,15 +81,15 @@ class Poller:
     writer: ResultWriter
     heartbeat: Heartbeat
     _: KW_ONLY
+    lease: float = math.inf
     wake: Callable[[], None]  # wakes the thread of the worker's loop, on which the poller runs
     on_claimed: Callable[[list[Run]], None] = lambda runs: None
     may_begin: Callable[[], bool] = lambda: True
 
     def __post_init__(self) -> None:
         self.notifier = CapacityNotifier(self.served_queues.using)
-        lease = self.served_queues.lease
         self.stray_runs = AdoptStrayRuns(
-            self.slots, self.writer, lease, get_executor=lambda: self.executor, start=self._dispatch
+            self.slots, self.writer, self.lease, get_executor=lambda: self.executor, start=self._dispatch
         )
         self._suspects = Suspects(self.writer, lambda: self.slots.owned, flush=self.writer.write)
         self.timing = PollTiming(self.served_queues)

@@ -10,7 +10,7 @@ import logging
 import math
 import random
 import time
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import NamedTuple
@@ -110,7 +110,6 @@ class ServedQueues(Service):
     only: Collection[str] = ()
     exclude: Collection[str] = ()
     _: KW_ONLY
-    lease: float = math.inf
     on_change: Callable[[], None] = lambda: None
 
     def __post_init__(self) -> None:
@@ -121,7 +120,6 @@ class ServedQueues(Service):
         self.current_at = math.inf
         self._read_at = -math.inf
         self._missing: set[str] = set()
-        self._slow: set[str] = set()
 
     def notify(self) -> None:
         """Reread the queues, at most once a second, because they may have changed."""
@@ -133,13 +131,11 @@ class ServedQueues(Service):
         rows = list(Queue.objects.using(self.using).only(*fields).annotate(pauses=select_pauses()))
         pauses = extract_pauses(rows)
         paused_names = tuple(list_paused_names(pauses))
-        found = {row.name: row for row in rows if self.serves(row.name)}
         self._warn_about_missing([row.name for row in rows])
-        self._warn_about_slow_polls(found.values())
         queues = {
-            name: ServedQueue(name, row.polling_interval or self.interval, row.worker_concurrency)
-            for name, row in found.items()
-            if row.paused_at is None
+            row.name: ServedQueue(row.name, row.polling_interval or self.interval, row.worker_concurrency)
+            for row in rows
+            if row.paused_at is None and self.serves(row.name)
         }
         if queues != self.queues or paused_names != self.paused_names or not self.is_read:
             self.paused_names = paused_names
@@ -164,17 +160,6 @@ class ServedQueues(Service):
             message = "Queue %r does not exist%s It will be %s once it is created."
             logger.warning(message, name, ending, fate, extra=extra)
         self._missing = missing
-
-    def _warn_about_slow_polls(self, rows: Iterable[Queue]) -> None:
-        slow = {row.name: row.polling_interval for row in rows if (row.polling_interval or 0) >= self.lease}
-        for name in sorted(slow.keys() - self._slow):
-            message = (
-                "The polling interval of queue %r (%g s) should be shorter than DURABLE['LEASE'] (%g s). "
-                "Recovered runs may wait longer than a lease for the next poll."
-            )
-            extra = {"event": "seldom", "queue": name}
-            logger.warning(message, name, slow[name], self.lease, extra=extra)
-        self._slow = set(slow)
 
 
 class Readiness(NamedTuple):

@@ -254,15 +254,6 @@ def test_a_missing_queue_is_reported_once_and_served_when_it_is_created(caplog):
     assert watch.taken == ["later"]
 
 
-def test_a_worker_warns_once_if_a_queues_poll_interval_is_at_least_as_long_as_the_lease(caplog):
-    QueueFactory.create(name="slow", polling_interval=30.0)
-    QueueFactory.create(name="quick", polling_interval=29.9)
-    with caplog.at_level(logging.WARNING, "django_durable"):
-        watch = Watch(slots=1, lease=30.0)
-        watch.served_queues.tick()
-    assert [(record.event, record.queue) for record in caplog.records] == [("seldom", "slow")]
-
-
 def test_a_deleted_queue_is_dropped_and_served_again_when_recreated():
     watch = Watch(slots=1)
     row = Queue.objects.get()
