@@ -14,7 +14,6 @@ from django_durable.database import statements
 from django_durable.database.locks import LONG_LOCK, report_lock
 from django_durable.instrumentation import Span, report
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
-from django_durable.schedules.sync import sync
 from django_durable.worker.maintenance.future_times import correct_future_times
 from django_durable.worker.maintenance.recovery import Recovery
 from django_durable.worker.maintenance.retention import Pruner
@@ -27,7 +26,6 @@ from django_durable.worker.services.team import LISTENING_INTERVAL, MAX_PAUSE
 from django_durable.worker.services.timing import REREAD_INTERVAL, SOON
 
 PRUNE_INTERVAL = 60.0
-SYNC_INTERVAL = 60.0
 RUNS_NAMED = 20  # how many recovered runs a log record names
 
 
@@ -310,16 +308,3 @@ class Prune(Service):
         if done.total:
             report(Span("prune", {"runs": dict(done.runs), "starts": done.starts}))
         return 0.0 if done.is_cut_short else vary(PRUNE_INTERVAL)
-
-
-class SyncSchedules(Service):
-    """Writes the schedules that are declared in code to the database."""
-
-    name = "schedules"
-
-    def __init__(self, using: str) -> None:
-        self.using = using
-
-    def tick(self) -> float:
-        sync(self.using)
-        return vary(SYNC_INTERVAL)
