@@ -11,6 +11,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import asynccontextmanager, closing
 from contextvars import Context, ContextVar
+from functools import partial
 from io import StringIO
 
 import pytest
@@ -565,7 +566,7 @@ def test_get_stream_returns_the_underlying_stdout_of_a_command():
 
 
 def test_the_code_watcher_notices_a_newly_created_python_file(tmp_path):
-    snapshot = compat.watch_code([str(tmp_path)])
+    snapshot = partial(compat.read_code_times, [str(tmp_path)])
     (path := tmp_path.resolve() / "new.py").touch()
     assert snapshot()[path] == path.stat().st_mtime
 
@@ -588,11 +589,12 @@ def test_a_function_can_be_called_as_if_no_event_loop_were_running():
 def test_the_executor_of_sync_to_async_can_be_found_in_each_kind_of_async_code():
     async def is_found():
         name = await get_thread_name()
-        return compat.find_sync_executor().submit(get_thread_name.func).result(60) == name
+        executor = compat.get_parent_executor() or compat.find_request_executor()
+        return executor.submit(get_thread_name.func).result(60) == name
 
     async def serve_request():
         async with ThreadSensitiveContext():
-            return compat.find_sync_executor() is None and await is_found()
+            return compat.find_request_executor() is None and await is_found()
 
     assert async_to_sync(is_found)()
     assert asyncio.run(is_found())

@@ -14,7 +14,6 @@ from copy import copy
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from functools import lru_cache
-from typing import Protocol
 from zoneinfo import ZoneInfo
 
 from cronsim import CronSim
@@ -28,16 +27,6 @@ from django_durable.exceptions import InvalidOption
 
 LONGEST_NAME = 200  # bytes of a schedule's name, which has to fit in a run's id with a timestamp
 SECOND = timedelta(seconds=1)
-
-
-class Times(Protocol):
-    """The occurrences of one schedule, in UTC."""
-
-    def after(self, instant: datetime) -> datetime:
-        """Return the first occurrence strictly after `instant`."""
-
-    def in_words(self) -> str:
-        """Describe the schedule in plain English."""
 
 
 @dataclass(frozen=True)
@@ -61,6 +50,7 @@ class Cron:
         object.__setattr__(self, "follows_elapsed_time", is_every_hour)
 
     def after(self, instant: datetime) -> datetime:
+        """Return the first occurrence strictly after `instant`, in UTC."""
         local = instant.astimezone(self.zone)
         if self.follows_elapsed_time:
             return self._after_by_elapsed_time(instant, local)
@@ -144,6 +134,9 @@ class Every:
     def in_words(self) -> str:
         since = "" if self.origin == EPOCH else f" since {self.origin:%Y-%m-%d %H:%M:%S} UTC"
         return f"Every {in_words(self.length)}{since}"
+
+
+Times = Cron | Every
 
 
 @lru_cache(maxsize=4096)

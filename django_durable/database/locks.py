@@ -91,10 +91,6 @@ def set_slot_factory(factory: Callable[[WaitKind, bool], Slot]) -> None:
     _local.slot_factory = factory
 
 
-def _has_slot() -> bool:
-    return _local.slot_factory is not None
-
-
 def create_slot(kind: WaitKind, *, keeps_process: bool = False) -> Slot:
     """Return this thread's `Slot` for one wait. `keeps_process` says that the run waits in a task process."""
     return Slot() if _local.slot_factory is None else _local.slot_factory(kind, keeps_process)
@@ -146,7 +142,7 @@ def retry_while_locked(
     began = time.monotonic()
     for failures in count(1):
         try:
-            with short_lock_waits(using if _has_slot() else None):
+            with short_lock_waits(None if _local.slot_factory is None else using):
                 return attempt()
         except Error as error:
             if not is_own_timeout(error):

@@ -97,7 +97,7 @@ class CodeChanges:
 
     def snapshot(self) -> dict[Path, float]:
         """Return the modification time of each watched file."""
-        times = compat.watch_code(map(str, self.list_folders()))()
+        times = compat.read_code_times(map(str, self.list_folders()))
         for file in self._root.glob("*.py"):
             with suppress(OSError):  # It has just been deleted.
                 times[file] = file.stat().st_mtime

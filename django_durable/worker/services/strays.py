@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass
 from uuid import UUID
 
@@ -59,7 +59,7 @@ class AdoptStrayRuns(Service):
         self._searched_at = now
         known = self.slots.owned
         self.writer.write()  # Finish pending releases first, or their runs would look like strays.
-        runs = adopt_stray_runs(executor, known, self.writer.using)
+        runs: list[Run] = WorkflowStatus.objects.db_manager(self.writer.using).adopt(executor, known)
         if runs:
             logger.warning(FOUND, len(runs), extra={"event": "strays_found", "runs": len(runs)})
             self.writer.note_interruptions(runs)
@@ -67,8 +67,3 @@ class AdoptStrayRuns(Service):
         # Keep searching once per lease period, because a failover behind a pooler can go unnoticed.
         self._pause = min(self._pause * 2, self.lease)
         return self._pause
-
-
-def adopt_stray_runs(executor: UUID, known: Sequence[Run], using: str) -> list[Run]:
-    runs: list[Run] = WorkflowStatus.objects.db_manager(using).adopt(executor, known)
-    return runs

@@ -298,10 +298,7 @@ class QueueState:
 
     def record_backlog(self) -> None:
         """Like `start_claiming()`, but remember any limit that stopped the last claim."""
-        if self.readiness.is_limited:
-            self.readiness = self.readiness._replace(has_backlog=True)
-        else:
-            self.readiness = BACKLOGGED
+        self.readiness = self.readiness._replace(has_backlog=True)
 
     def stop_claiming(self, limit: str = "", stopped_by: StoppedBy | None = None) -> None:
         """Stop claiming from the queue until the next poll.
@@ -439,9 +436,7 @@ class PollTiming:
     def record_end(self) -> bool:
         """Note that a run has ended, and return whether that has scheduled an extra poll."""
         has_restarted_polls = self._extra_polls.record_end()
-        if not has_restarted_polls:
-            return False
-        return self._plan_extra_poll()
+        return has_restarted_polls and self._plan_extra_poll()
 
     def record_suspension(self, queue: str, until: datetime | None) -> bool:
         """Schedule a poll in time for a suspended run. Return whether the next poll is now earlier."""

@@ -11,12 +11,13 @@ import pytest
 from django_durable.claims import rates
 from django_durable.database import locks, sql, statements
 from django_durable.models import limit
+from django_durable.models.claim import ClaimManager
 from django_durable.runs import enqueue, refusals, turns
 from django_durable.runs.ownership import Witnesses
 from django_durable.schedules import firing
 from django_durable.tasks.execution import TaskDeclaration
 from django_durable.worker.pool import admission
-from django_durable.worker.services import maintenance, strays
+from django_durable.worker.services import maintenance
 from django_durable.workflows import faults, outcome, undo
 from django_durable.workflows.calls import events, task_effects
 from django_durable.workflows.runner import Runner
@@ -75,9 +76,7 @@ def store_without_fence(context, value, delay=0.0):
 
 MUTANTS = {
     "hole": Mutant(in_python(Witnesses, "find", lambda *_: {}), "is missing|without a record"),
-    "stays-pending": Mutant(
-        in_python(strays, "adopt_stray_runs", lambda *_: []), "nothing has moved.*PENDING"
-    ),
+    "stays-pending": Mutant(in_python(ClaimManager, "adopt", lambda *_: []), "nothing has moved.*PENDING"),
     "unfenced-progress": Mutant(
         in_python(events, "_submit", store_without_fence), "without holding its claim", ("progress",)
     ),
