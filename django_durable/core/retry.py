@@ -10,6 +10,7 @@ from enum import StrEnum
 from random import random as chance
 from typing import Any, NamedTuple
 
+from django_durable.core.durations import in_seconds
 from django_durable.core.validators import check_delay, check_duration, check_integer, invalid, is_number
 from django_durable.exceptions import InvalidOption
 
@@ -145,12 +146,10 @@ class RetryPolicy:
 
     def _custom_delay(self, attempt: int, error: BaseException | None) -> float | None:
         try:
-            seconds = self.backoff(attempt, error)  # type: ignore[operator]
+            seconds = in_seconds(self.backoff(attempt, error))  # type: ignore[operator]
         except Exception as failure:
             self._report_backoff(f"raised {type(failure).__name__}", error)
             return None
-        if isinstance(seconds, timedelta):
-            seconds = seconds.total_seconds()
         if not is_number(seconds) or seconds < 0:
             self._report_backoff("did not return a duration", error)
             return None

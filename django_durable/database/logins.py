@@ -13,7 +13,7 @@ from typing import NamedTuple
 from django.db import Error, connections
 
 from django_durable import compat
-from django_durable.conf import HEARTBEATS_PER_LEASE, settings
+from django_durable.conf import settings
 from django_durable.database.connections import try_connecting
 from django_durable.database.errors import is_login_rejected, is_pool_error
 from django_durable.exceptions import WorkerStopping
@@ -84,7 +84,7 @@ def try_login(using: str) -> None:
 
     Any other result, even an outage, clears the recorded rejections.
     """
-    timeout = settings().lease / HEARTBEATS_PER_LEASE  # The heartbeat's thread calls this.
+    timeout = settings().heartbeat_interval  # The heartbeat's thread calls this.
     try:
         with compat.wrap_database_errors(connections[using]):
             try_connecting(using, timeout)

@@ -15,6 +15,7 @@ from __future__ import annotations
 from bisect import bisect_right, insort
 from collections import defaultdict
 from collections.abc import Container, Iterable, Mapping, Sequence
+from functools import cached_property
 from heapq import heappop, heapreplace
 from operator import attrgetter
 from typing import NamedTuple
@@ -177,7 +178,6 @@ class Ranking:
 
     def __init__(self, line: RankedLine, contended: Container[str]) -> None:
         self._line = line
-        self._own: dict[str, list[Candidate]] | None = None
         self.contended = contended
         self.ledger = CapacityLeft(line.capacity, line.full)
         self.picks: list[Pick] = []
@@ -194,15 +194,14 @@ class Ranking:
     def is_full(self) -> bool:
         return self.ledger.closed <= len(self.picks)
 
-    @property
+    @cached_property
     def groups(self) -> dict[str, list[Candidate]]:
         """The chosen runs, grouped by partition or limit key. It is empty unless the queue is fair."""
-        if self._own is None:
-            self._own = {}
-            if self._line.is_fair:
-                for row in self.rows:
-                    self._own.setdefault(row.group, []).append(row)
-        return self._own
+        groups: dict[str, list[Candidate]] = {}
+        if self._line.is_fair:
+            for row in self.rows:
+                groups.setdefault(row.group, []).append(row)
+        return groups
 
     @property
     def loads(self) -> Mapping[str, int]:
