@@ -14,6 +14,7 @@ import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
@@ -240,6 +241,7 @@ def _call_in_fork(function: Callable[[], object]) -> None:
     function()
 
 
+@dataclass(eq=False)
 class ProcessSupervisor:
     """Starts worker processes, and replaces each one that exits. It uses no database connection.
 
@@ -247,27 +249,20 @@ class ProcessSupervisor:
     on it. If none of the workers ever manages to start, the supervisor exits with an error.
     """
 
-    def __init__(
-        self,
-        commands: Sequence[ChildCommand],
-        requests: StopRequests,
-        *,
-        shutdown_timeout: float,
-        burst: bool,
-        changes: CodeChanges | None = None,
-        heartbeat_file: Path | None = None,
-    ) -> None:
-        """Prepare one child process for each command. Pass `changes` to restart them when code changes."""
+    commands: Sequence[ChildCommand]  # one for each child
+    requests: StopRequests
+    shutdown_timeout: float
+    burst: bool
+    changes: CodeChanges | None = None  # If set, a child that fails isn't replaced until the code changes.
+    heartbeat_file: Path | None = None
+
+    def __post_init__(self) -> None:
         # With auto-reloading, a single child reads from the terminal, so that debuggers work.
-        has_terminal = changes is not None and len(commands) == 1 and os.name == "posix" and os.isatty(0)
-        self.children = [ChildProcess(command, has_terminal=has_terminal) for command in commands]
+        reloads_one = self.changes is not None and len(self.commands) == 1
+        has_terminal = reloads_one and os.name == "posix" and os.isatty(0)
+        self.children = [ChildProcess(command, has_terminal=has_terminal) for command in self.commands]
         self._numbers = {child: number for number, child in enumerate(self.children, 1)}
-        self.requests = requests
-        requests.ask_children_for_stacks = partial(self._send, STACKS)
-        self.shutdown_timeout = shutdown_timeout
-        self.burst = burst
-        self.changes = changes  # If set, a child that fails isn't replaced until the code changes.
-        self.heartbeat_file = heartbeat_file
+        self.requests.ask_children_for_stacks = partial(self._send, STACKS)
         self._has_failed = False
 
     def run(self) -> int:

@@ -54,27 +54,23 @@ class Rule(NamedTuple):
     is_keep: bool = False  # whether the rule applies to the runs whose `keep` option equals `age`
 
 
+@dataclass(eq=False)
 class Pruner:
     """Deletes old finished runs, and the timestamps that rate limits no longer need, in batches."""
 
-    def __init__(
-        self,
-        using: str,
-        retention: Mapping[str, float | None],
-        batch: int = BATCH,
-        *,
-        applies_keep: bool = True,
-    ) -> None:
-        self.using = using
-        # A successful run's `keep` option overrides `retention`. If this is false, such runs are left alone.
-        self.applies_keep = applies_keep
+    using: str
+    retention: Mapping[str, float | None]
+    batch: int = BATCH
+    # A successful run's `keep` option overrides `retention`. If this is false, such runs are left alone.
+    applies_keep: bool = True
+
+    def __post_init__(self) -> None:
         # Runs whose status has no retention period are kept forever.
         self.ages = {
             str(status): timedelta(seconds=seconds)
             for status in sorted(FINAL)
-            if (seconds := retention.get(status)) is not None
+            if (seconds := self.retention.get(status)) is not None
         }
-        self.batch = batch
         self._reached: dict[Rule, datetime] = {}  # where each unfinished pass continues
         self._cutoffs: dict[Rule, datetime] = {}  # where each rule's latest pass ends
         self._released: list[str] = []  # old runs that deleted runs may have kept, such as their children

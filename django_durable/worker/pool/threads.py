@@ -14,6 +14,7 @@ from collections import deque
 from collections.abc import Callable
 from concurrent.futures import Executor, Future
 from contextlib import ExitStack
+from dataclasses import dataclass
 from functools import partial
 from typing import Any, Generic, ParamSpec, TypeVar
 
@@ -50,6 +51,7 @@ REFUSED = (
 logger = logging.getLogger("django_durable.worker")
 
 
+@dataclass(eq=False)
 class ThreadPool(Generic[T]):
     """A pool of up to `size` threads, started on demand, that call `handle(item)` for each queued item.
 
@@ -58,22 +60,15 @@ class ThreadPool(Generic[T]):
     code may have left a thread-local value by ending halfway is replaced.
     """
 
-    def __init__(
-        self,
-        name: str,
-        size: int,
-        handle: Callable[[T], object],
-        *,
-        daemon: bool | None = None,
-        on_slot_released: Callable[[], None] = lambda: None,
-    ) -> None:
-        self.name = name
-        self.size = size
-        self.daemon = daemon
+    name: str
+    size: int
+    handle: Callable[[T], object]
+    daemon: bool | None = None
+    on_slot_released: Callable[[], None] = lambda: None
+
+    def __post_init__(self) -> None:
         self.blocked = 0  # the number of threads that are waiting for a lock or a task
         self._returning: deque[threading.Lock] = deque()  # one for each thread that is waiting for a slot
-        self._on_slot_released = on_slot_released
-        self._handle = handle
         self._waiting: deque[T] = deque()
         self._threads: list[threading.Thread] = []
         self._sleeping: list[threading.Event] = []  # one for each idle thread; the last one ran last
@@ -127,7 +122,7 @@ class ThreadPool(Generic[T]):
         with self._lock:
             self.blocked += 1
         self._fill_slot()
-        self._on_slot_released()
+        self.on_slot_released()
 
     def reacquire_slot(self, timeout: float | None = None) -> None:
         """Rejoin the pool after `release_slot()`, waiting up to `timeout` seconds for room."""
@@ -251,7 +246,7 @@ class ThreadPool(Generic[T]):
                     break
                 if self._waiting:
                     self._wake_another()
-                self._handle(item)
+                self.handle(item)
             if not self._is_open:
                 return
             self._sleep(woken)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import dataclass
 from typing import NamedTuple
 from uuid import UUID
 
@@ -61,6 +62,7 @@ class TurnCursor:
         self.first_change = min(self._committed, last_drawn, first_found or last_drawn)
 
 
+@dataclass(eq=False)
 class MaintenanceTimer(Service):
     """Enqueues delayed, suspended and scheduled runs when they are due, and cancels overdue runs.
 
@@ -71,24 +73,19 @@ class MaintenanceTimer(Service):
 
     name = "maintenance timer"
 
-    def __init__(
-        self,
-        using: str,
-        listener: Listener | None = None,
-        *,
-        schedules: bool = True,
-        on_work: Callable[[], None] = lambda: None,
-    ) -> None:
-        self.using = using
-        self.listener = listener
-        self.scheduler = Scheduler(using) if schedules else None
-        self.on_work = on_work
+    using: str
+    listener: Listener | None = None
+    schedules: bool = True
+    on_work: Callable[[], None] = lambda: None
+
+    def __post_init__(self) -> None:
+        self.scheduler = Scheduler(self.using) if self.schedules else None
         self._idle_until = -math.inf  # A flood of notifications without work is answered only this often.
         self._timer_at = math.inf  # when the next tick is for a timer, as opposed to a notification
         self._overdue_since = math.inf  # since when due work has been locked
-        self._cursors = TimerCursors(using)
+        self._cursors = TimerCursors(self.using)
         self._turns = TurnCursor()
-        self._oldest_turns = OldestTurns(using)
+        self._oldest_turns = OldestTurns(self.using)
         self._horizon: float | None = None
         self._wanted_poll = 0
         self.last_idle_poll = 0  # the number of the latest requested poll that found nothing to do
@@ -263,6 +260,7 @@ class CorrectFutureTimes(Service):
         self.is_busy = False
 
 
+@dataclass(eq=False)
 class MoveFollowUps(Service):
     """Periodically moves undo and failure-handler runs to an app version that has a live worker.
 
@@ -271,20 +269,17 @@ class MoveFollowUps(Service):
 
     name = "versions"
 
-    def __init__(
-        self, using: str, lease: float, on_work: Callable[[], None], is_registered: Callable[[], bool]
-    ) -> None:
-        self.using = using
-        self.interval = lease / HEARTBEATS_PER_LEASE
-        self.on_work = on_work
-        self.is_registered = is_registered
+    using: str
+    lease: float
+    on_work: Callable[[], None]
+    is_registered: Callable[[], bool]
 
     def tick(self) -> float:
         if not self.is_registered():  # Until then, this worker's version may seem to have no worker.
             return 1.0
         moved = move_follow_ups(self.using)
         if not moved:
-            return vary(self.interval)
+            return vary(self.lease / HEARTBEATS_PER_LEASE)
         self.on_work()
         return 0.0
 
