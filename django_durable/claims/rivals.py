@@ -71,7 +71,6 @@ class Rivals:
         return bool(self._favored)
 
     def begin_claim(self) -> None:
-        """Reset the state at the start of a claim."""
         now = time.monotonic()
         # After a long gap, this worker had other things to do, and the key may have been in use.
         seconds = min(now - self._claimed_at, MAX_IDLE / 5)
@@ -103,7 +102,6 @@ class Rivals:
         }
 
     def record_found(self, rows: Rows) -> None:
-        """Record which runs in other queues are waiting for the same limit keys as this queue."""
         self._cursors = {(queue, rank): first for queue, rank, first, _, _ in rows}
         found = defaultdict(list)
         for queue, rank, _, key, line in rows:

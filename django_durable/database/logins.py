@@ -49,10 +49,7 @@ def is_rejected(using: str) -> bool:
 
 
 def get_lockout(using: str) -> Rejection | None:
-    """Return a `Rejection` if the database has rejected every login for at least DURABLE["LEASE"] seconds.
-
-    Otherwise return None.
-    """
+    """Return a `Rejection` if the database has rejected every login for at least DURABLE["LEASE"] seconds."""
     rejection = _rejections.get(using)
     if rejection is None or rejection.last_at - rejection.first_at < settings().lease:
         return None

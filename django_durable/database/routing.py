@@ -133,15 +133,11 @@ def for_enqueue(queue: str | None, *, from_body: bool = False) -> str:
 
 
 def holds_queue(using: str, queue: str | None) -> bool:
-    """Return whether the queue belongs in this database."""
     return routed(queue) in (None, using)
 
 
 def require_queue_in(using: str, queue: str | None, advice: str) -> None:
-    """Raise WrongDatabase unless the queue is stored in the database `using`.
-
-    `advice` is added to the error message.
-    """
+    """Raise WrongDatabase unless the queue is stored in the database `using`."""
     if not holds_queue(using, queue):
         raise WrongDatabase(queue or "default", str(routed(queue)), using, advice)
 

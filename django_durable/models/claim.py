@@ -253,7 +253,6 @@ def _to_runs(rows: Rows) -> list[Run]:
 
 
 def _sort_runs(rows: Rows) -> list[Run]:
-    """Return the claimed runs by priority, and then by position."""
     return sorted(_to_runs(rows), key=lambda run: (run.rank, run.seq or 0))
 
 

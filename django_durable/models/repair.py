@@ -104,7 +104,6 @@ def _read_highest_numbers(using: str, most: int | None) -> dict[str, int | None]
 
 
 def _list_models() -> list[type[models.Model]]:
-    """Return the models of the package's installed apps."""
     return [model for model in apps.get_models() if model.__module__.startswith("django_durable.")]
 
 

@@ -136,7 +136,6 @@ def _mark_loaded_run(instance: WorkflowStatus, raw: bool, **_: Any) -> None:
 
 
 def _on_run_saved(raw: bool, using: str, **_: Any) -> None:
-    """Call `adopt_loaded_runs()` once on commit if runs were loaded from a fixture (`raw`)."""
     hooks = compat.list_commit_hooks(connections[using])
     if raw and not any(getattr(hook, "func", None) is adopt_loaded_runs for hook in hooks):
         transaction.on_commit(partial(adopt_loaded_runs, using), using=using)

@@ -65,8 +65,6 @@ class QueueCursors:
     #   their workflow was resumed.
 
     def __init__(self, arrivals: Iterable[Arrival], *, by_group: bool) -> None:
-        # There is one cursor for each priority. If fairness or limits can make a claim skip runs, each
-        # partition or limit key needs its own cursors.
         self.by_group = by_group
         self.fair = False  # The worker sets this from the queue's limits whenever it loads the cursors.
         self._cursors: dict[str, dict[int, int]] = {}

@@ -290,7 +290,6 @@ def _named(kind: str, names: Sequence[str | None]) -> list[str]:
 def stopped_by(
     ranking: Ranking, rows: Iterable[Candidate | None], unread: Iterable[str], ended: bool
 ) -> StoppedBy:
-    """Return the limits that kept a claim from choosing more runs."""
     taken = {row.id for row in ranking.rows}
     waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_position)
     buckets = [(row.partition, row.limit_key) for row in waiting]

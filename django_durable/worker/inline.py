@@ -78,11 +78,7 @@ def start(name: str, options: Options, call: Call) -> Handle:
 
 
 def _check_limits(options: Options, using: str) -> None:
-    """Raise InvalidOption if executing the run immediately, as `start()` does, would bypass a restriction.
-
-    The run's queue must exist and must not be paused. Neither the queue nor the run's `limit_key` may have a
-    concurrency or rate limit.
-    """
+    """Raise InvalidOption if executing the run immediately, as `start()` does, would bypass a restriction."""
     if _is_restricted(options.queue or DEFAULT_QUEUE, using):
         raise InvalidOption(
             f"start() would bypass queue {options.queue or DEFAULT_QUEUE!r}, which is limited, paused or "

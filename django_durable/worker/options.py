@@ -252,7 +252,6 @@ def build_child_arguments(given: Mapping[str, Any], number: int, prefork: Prefor
 
 
 def get_child_file(file: Path, number: int) -> Path:
-    """Return the heartbeat file of child process `number`."""
     return file.with_name(f"{file.name}.{number}")
 
 
@@ -261,7 +260,6 @@ def _get_flag(name: str) -> str:
 
 
 def _format_arguments(values: Mapping[str, Any]) -> list[str]:
-    """Turn the values of options into command-line arguments."""
     arguments = []
     for name, given in values.items():
         value = in_seconds(given)

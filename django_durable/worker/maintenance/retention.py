@@ -79,7 +79,6 @@ class Pruner:
         self._reported: set[str] = set()  # foreign keys
 
     def list_rules(self) -> list[Rule]:
-        """Return the retention rules that say which finished runs to delete."""
         # Each distinct value of the `keep` option among the stored runs gets its own rule.
         periods = statements.fetch("select_keep_periods", {}, self.using) if self.applies_keep else []
         rules = [Rule(status, age) for status, age in self.ages.items()]

@@ -13,7 +13,6 @@ from django_durable.worker.maintenance.timers import BATCH
 
 def move_follow_ups(using: str) -> int:
     """Move a batch of undo and failure-handler runs to an app version that has a worker. Return how many."""
-    # They use the original run's version whenever it has a live worker, and the latest version otherwise.
     moved = statements.change("update_follow_up_versions", {"undo": UNDO_WORKFLOW, "batch": BATCH}, using)
     if moved:
         notify_workers(using)

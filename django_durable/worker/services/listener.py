@@ -86,7 +86,6 @@ class Listener(Service):
         return self.is_listening and time.monotonic() >= self._unreliable_until
 
     def interrupt(self) -> None:
-        """Interrupt the wait for notifications."""
         with suppress(OSError, AttributeError):  # The sockets may not be open yet, or may be closed already.
             self._interrupt_writer.send(b".")  # type: ignore[union-attr]
 
@@ -294,10 +293,7 @@ class CapacityNotifier(Service):
             self.wake()
 
     def record_claimed(self, runs: Sequence[Run]) -> None:
-        """Note that this worker has claimed these runs, so other workers needn't be notified about them.
-
-        Each run cancels one pending `queue_freed()` notification for its queue.
-        """
+        """Note that this worker has claimed these runs, so other workers needn't be notified about them."""
         if self._unfilled:
             self._unfilled.subtract(run.queue for run in runs)
 

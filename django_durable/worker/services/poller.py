@@ -264,7 +264,6 @@ class Poller:
         return self.timing.requested_full_poll
 
     def close(self) -> None:
-        """Stop claiming runs."""
         self._is_closed = True
 
     @property
@@ -305,11 +304,7 @@ class Poller:
         return [state for state in self.timing.queues.values() if state.readiness.has_backlog]
 
     def _prepare_claimer(self, executor: UUID) -> Claimer:
-        """Return the `Claimer`, which sends this worker's claim queries, after bringing it up to date.
-
-        It needs the worker's current executor id and app version, and the names of paused or skipped
-        workflows.
-        """
+        """Return the `Claimer`, which sends this worker's claim queries, after bringing it up to date."""
         now = time.monotonic()
         using = self.served_queues.using
         if self._claimer is None:

@@ -86,7 +86,6 @@ class Team(Service):
         return BACKUP_DELAYS[after_called] if 0 <= after_called < len(BACKUP_DELAYS) else math.inf
 
     def record_claim(self, *, fills_slots: bool) -> None:
-        """Note that this worker has claimed runs."""
         # If it is full now, or has got runs that were meant for others, then many others may be full or dead.
         # It saves time if the few that aren't answer without waiting to be called.
         if fills_slots or self._was_backup:

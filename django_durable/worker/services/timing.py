@@ -331,7 +331,6 @@ class PollTiming:
 
     @property
     def until_next_poll(self) -> float:
-        """The seconds until the next poll is due."""
         if self.notified or self.wants_full_poll:
             return 0.0
         next_poll_at = min((state.next_poll_at for state in self.queues.values()), default=math.inf)
@@ -362,7 +361,6 @@ class PollTiming:
             state.interval = max(state.queue.interval, shortest)
 
     def move_to_back(self, queue: str) -> None:
-        """Put this queue last in the round-robin order."""
         states = self.queues.copy()  # Work on a copy, because other threads read the dictionary.
         states[queue] = states.pop(queue)
         self.queues = states
