@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from datetime import UTC, datetime, timedelta
 from io import StringIO
 
@@ -151,21 +152,21 @@ def test_every_report_names_the_key_and_the_time(admin_client):
     assert health.problems(deep=True) == []
     age(3 * 3600)
     drain()
-    told = f"ordered runs of key '{KEY}' have been stuck behind run '{head.id}' for 3 h."
-    assert f"{told} Step lines.post failed (attempt 2 of 1000): ConnectionError. 30 runs" in manage(
-        "durable_status"
-    )
+    # The time that this test really takes passes too, and the reports show it to the second.
+    told = rf"ordered runs of key '{KEY}' have been stuck behind run '{head.id}' for 3 h( \d+ s)?\."
+    cause = re.escape("Step lines.post failed (attempt 2 of 1000): ConnectionError.")
+    assert re.search(f"{told} {cause} 30 runs", manage("durable_status"))
     (problem,) = json.loads(manage("durable_status", "--format=json"))["problems"]
     assert (problem["limit_key"], problem["runs"]) == (KEY, 30)
     with pytest.raises(CommandError, match=told):
         manage("durable_health")
-    assert told in manage("durable_limits", "list")
+    assert re.search(told, manage("durable_limits", "list"))
     (row,) = json.loads(manage("durable_limits", "list", KEY, "--format=json"))
     (sample,) = next(each for each in Fleet().collect() if "stuck" in each.name).samples
     assert sample.labels == {"limit_key": KEY}
     assert [row["stuck_seconds"], sample.value] == pytest.approx([3 * 3600] * 2, abs=60)
     (shown,) = admin_client.get("/admin/durable/").context["durable"]["problems"]
-    assert told in shown.problem.text
+    assert re.search(told, shown.problem.text)
     assert admin_client.get(shown.runs.url).context["cl"].result_count == 30
     head.cancel()
     drain()
