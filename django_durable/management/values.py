@@ -5,6 +5,8 @@ from __future__ import annotations
 import inspect
 import json
 import math
+import re
+import shlex
 import typing
 from collections import Counter, abc
 from collections.abc import Callable
@@ -32,6 +34,8 @@ from django_durable.exceptions.messages import quoted
 from django_durable.management.arguments import parse_value
 from django_durable.payloads.row_keys import build_row_keys, parse_row_key
 from django_durable.registry import get_signature
+
+PYTHON_CONSTANTS = {"True": "true", "False": "false", "None": "null"}
 
 
 class Number(float):
@@ -91,6 +95,8 @@ def find_annotation(function: Callable[..., Any], name: str) -> Any:
 def convert_text(text: str, annotation: Any) -> Any:
     """Convert what follows `NAME=` on the command line, or raise InvalidOption."""
     value, kinds = parse_value(text, Number), _list_alternatives(annotation)
+    if annotation is Any and (reading := _find_other_reading(text, _to_plain_json(value))):
+        raise ambiguous(text, [reading, f"{shlex.quote(json.dumps(text, ensure_ascii=False))} for the text"])
     if text == "None" and NoneType in kinds:
         if str in kinds:
             raise ambiguous(text, ["null for no value", "'\"None\"' for the text"])
@@ -101,6 +107,21 @@ def convert_text(text: str, annotation: Any) -> Any:
                 return convert(value, kind)
         return value if isinstance(value, str) else text
     return convert(value, annotation)
+
+
+def _find_other_reading(text: str, value: Any) -> str | None:
+    """Return how to write the value that `text` resembles, if no type says whether it is that or a string."""
+    if text in PYTHON_CONSTANTS:
+        return f"{PYTHON_CONSTANTS[text]} for the constant"
+    if value == text and text.lstrip().startswith(("[", "{", '"')):
+        return "valid JSON"
+    if type(value) is float and not math.isfinite(value):
+        return "a finite number"
+    if type(value) in (int, float) and json.dumps(value) != text:
+        return f"{value} for the number"
+    if value == text and re.fullmatch(r"[-+]?[0-9]*\.?[0-9]+", text):
+        return "a valid JSON number"
+    return None
 
 
 def convert(value: Any, annotation: Any) -> Any:

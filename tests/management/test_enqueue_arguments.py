@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
@@ -26,37 +27,56 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db
 
 
-@pytest.mark.parametrize(
-    ("argument", "value", "warns"),
-    [
-        ("text=1.10", "1.10", False),
-        ("text=10115", "10115", False),
-        ("text=True", "True", False),
-        ("text=null", "null", False),
-        ('text="quoted"', "quoted", False),
-        ("optional=12E3", "12E3", False),
-        ("optional=null", None, False),
-        ('texts=["a"]', ["a"], False),
-        ("other=7", 7, False),
-        ("other=1.5", 1.5, False),
-        ("other=ops", "ops", False),
-        ("other=1.10", 1.1, True),
-        ("other=12E3", 12000.0, True),
-        ("other=01067", "01067", True),
-        ("other=[1,2", "[1,2", True),
-        ("other={'a':1}", "{'a':1}", True),
-    ],
-)
-def test_durable_enqueue_parses_arguments_by_type_annotation_and_warns_about_ambiguous_ones(
-    argument, value, warns
-):
+@pytest.fixture
+def release():
     @workflow(name="release")
     def release(text: str = "", optional: str | None = None, texts: list[str] | None = None, other=None): ...
 
-    errors = StringIO()
-    call_command("durable_enqueue", "release", argument, stdout=StringIO(), stderr=errors)
+    return release
+
+
+@pytest.mark.parametrize(
+    ("argument", "value"),
+    [
+        ("text=1.10", "1.10"),
+        ("text=10115", "10115"),
+        ("text=True", "True"),
+        ("text=null", "null"),
+        ('text="quoted"', "quoted"),
+        ("optional=12E3", "12E3"),
+        ("optional=null", None),
+        ('texts=["a"]', ["a"]),
+        ("other=7", 7),
+        ("other=1.5", 1.5),
+        ("other=false", False),
+        ("other=ops", "ops"),
+    ],
+)
+def test_durable_enqueue_parses_arguments_by_type_annotation(release, argument, value):
+    call_command("durable_enqueue", "release", argument, stdout=StringIO())
     assert enqueued(release)[0].kwargs == {argument.partition("=")[0]: value}
-    assert bool(errors.getvalue()) == warns
+
+
+@pytest.mark.parametrize(
+    ("text", "advice"),
+    [
+        ("False", "false for the constant"),
+        ("None", "null for the constant"),
+        ("1.10", "1.1 for the number"),
+        ("12E3", "12000.0 for the number"),
+        ("NaN", "a finite number"),
+        ("01067", "a valid JSON number"),
+        ("[1,2", "valid JSON"),
+        ("{'a':1}", "valid JSON"),
+    ],
+)
+def test_an_ambiguous_value_without_a_type_is_refused_with_advice_that_works(release, text, advice):
+    with pytest.raises(CommandError, match=f"argument other: .* is ambiguous; write {advice} or ") as raised:
+        call_command("durable_enqueue", "release", f"other={text}")
+    assert enqueued(release) == []
+    as_text = str(raised.value).rpartition(" or ")[2].removesuffix(" for the text")
+    call_command("durable_enqueue", "release", *shlex.split(f"other={as_text}"), stdout=StringIO())
+    assert enqueued(release)[0].kwargs == {"other": text}
 
 
 class Size(Enum):

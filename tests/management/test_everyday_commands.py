@@ -238,10 +238,6 @@ def test_queues_are_listed_paused_and_resumed(add):
     assert drain() == 1
 
 
-def test_durable_enqueue_warns_that_a_python_constant_is_passed_as_a_string(add):
-    assert "did you mean number=null" in command("durable_enqueue", "shop.add", "number=None")
-
-
 @pytest.fixture
 def shell(monkeypatch, capsys):
     """Run a command line and return its stderr. `typed` is entered at a terminal; None means no terminal."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Callable
 from datetime import timedelta
 from typing import Any
@@ -29,7 +28,6 @@ from django_durable.runs.tasks import find_task
 from django_durable.workflows.calls.handle import Handle
 
 OPTIONS = ("queue", "priority", "delay", "id")
-PYTHON_CONSTANTS = {"True": "true", "False": "false", "None": "null"}
 
 
 class Command(DurableCommand):
@@ -69,7 +67,7 @@ class Command(DurableCommand):
         else:
             target = _prepare_task(declaration.origin, given)
             function = target.func
-        arguments = self._parse_arguments(options["arguments"], function)
+        arguments = _parse_arguments(options["arguments"], function)
         try:
             added = target.enqueue(**arguments)
         except TypeError as error:
@@ -81,21 +79,19 @@ class Command(DurableCommand):
             result = _wait_for_result(run, options["wait"])
             self.stdout.write(escape_controls_in_json(_format_result(run, result)))
 
-    def _parse_arguments(self, texts: list[str], function: Callable[..., Any]) -> dict[str, Any]:
-        if len(texts) == 1 and isinstance(whole := parse_value(texts[0], Number), dict):
-            return {name: _convert(convert, value, function, name) for name, value in whole.items()}
-        named = {}
-        for argument in texts:
-            name, equals, text = argument.partition("=")
-            if not (equals and name.isidentifier()):
-                raise CommandError(f"expected NAME=VALUE or a single JSON object, got {argument!r}")
-            if name in named:
-                raise CommandError(f"{name} is given twice")
-            named[name] = _convert(convert_text, text, function, name)
-            is_untyped = find_annotation(function, name) is Any
-            if is_untyped and (surprise := _find_surprise(name, text, named[name])):
-                self.stderr.write(f"{argument} {surprise}", self.style.WARNING)
-        return named
+
+def _parse_arguments(texts: list[str], function: Callable[..., Any]) -> dict[str, Any]:
+    if len(texts) == 1 and isinstance(whole := parse_value(texts[0], Number), dict):
+        return {name: _convert(convert, value, function, name) for name, value in whole.items()}
+    named = {}
+    for argument in texts:
+        name, equals, text = argument.partition("=")
+        if not (equals and name.isidentifier()):
+            raise CommandError(f"expected NAME=VALUE or a single JSON object, got {argument!r}")
+        if name in named:
+            raise CommandError(f"{name} is given twice")
+        named[name] = _convert(convert_text, text, function, name)
+    return named
 
 
 def _convert(to_type: Callable[[Any, Any], Any], given: Any, function: Callable[..., Any], name: str) -> Any:
@@ -135,17 +131,3 @@ def _prepare_task(path: str, given: dict[str, Any]) -> Any:
     if "run_after" in options:
         options["run_after"] = timezone.now() + check_duration("delay", given["delay"])
     return import_string(path).using(**options)
-
-
-def _find_surprise(name: str, text: str, value: Any) -> str | None:
-    """Return a warning if a value without a type is probably a mistake, such as `True` for JSON's `true`."""
-    if text in PYTHON_CONSTANTS:
-        return f"passes the string {text!r}; did you mean {name}={PYTHON_CONSTANTS[text]}?"
-    if value == text and text.lstrip().startswith(("[", "{", '"')):
-        return "is not valid JSON, so it is passed as a string"
-    is_rewritten = type(value) in (int, float) and json.dumps(value) != text
-    if is_rewritten or text in ("NaN", "Infinity", "-Infinity"):
-        return f"passes the number {value}; for a string, write {name}='\"{text}\"'"
-    if value == text and re.fullmatch(r"[-+]?[0-9]*\.?[0-9]+", text):
-        return "is not a valid JSON number, so it is passed as a string"
-    return None
