@@ -6,19 +6,26 @@ has shown, and saves only those that its user has changed.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from django import forms
-from django.contrib import messages
+from django.contrib import admin, messages
 from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME
 from django.contrib.admin.utils import unquote
 from django.db import transaction
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils.text import capfirst
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_POST
 
-from django_durable.admin.base import DurableAdmin
+from django_durable.admin.base import DurableAdmin, log, may, require
+from django_durable.admin.display import back
 from django_durable.database import statements
+from django_durable.exceptions import DurableError, InvalidSchedule
 
 if TYPE_CHECKING:
     ModelForm = forms.ModelForm[Any]
@@ -103,11 +110,58 @@ def _is_overtaken(field: forms.BoundField) -> bool:
 
 
 class EditableAdmin(DurableAdmin):
-    """A ModelAdmin with an `EditForm`. It also explains which rows are gone, and which can't be deleted."""
+    """A ModelAdmin with an `EditForm`. A row is read-only while the code or the settings declare it."""
 
     form = EditForm
     delete_confirmation_template = "admin/durable/delete_row.html"
     delete_selected_confirmation_template = "admin/durable/delete_rows.html"
+    buttons: ClassVar[list[str]] = []  # the actions that also have a URL for a single row
+    button_permission: ClassVar[str]
+
+    def has_change_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        return not (obj is not None and obj.code_owned) and super().has_change_permission(request, obj)
+
+    def has_button_permission(self, request: HttpRequest) -> bool:
+        return may(request, self.button_permission)
+
+    def get_urls(self) -> list[Any]:
+        view = require_POST(self._apply_button)
+        own = [self.build_route(name, f"<path:key>/{name}/", view, action=name) for name in self.buttons]
+        return own + super().get_urls()
+
+    def _apply_button(self, request: HttpRequest, key: str, action: str) -> HttpResponse:
+        require(request, self.button_permission)
+        row, model = self.get_object(request, unquote(key)), str(self.opts.model_name)
+        if row is None:
+            self._report_deleted(request, unquote(key))
+            return redirect(back(request, self.links.to(model)))
+        getattr(self, action)(request, [row])
+        return redirect(back(request, self.links.to(model, row.pk)))
+
+    def change_rows(
+        self,
+        request: HttpRequest,
+        rows: Iterable[Any],
+        change: Callable[[str], object],
+        logged: str,
+        done: str,
+        unchanged: str = "",
+    ) -> None:
+        """Call a function such as `schedules.pause()` with the name of each row, and tell the user.
+
+        `logged` is the entry in the history. The message is `done`, or `unchanged` if the result is false.
+        """
+        for row in rows:
+            try:
+                has_changed = change(row.name)
+            except DurableError as refusal:
+                messages.error(request, f"{row.name}: {explain_refusal(refusal)}")
+                continue
+            if has_changed:
+                log(request, [row], logged)
+                messages.success(request, done % {"name": row.name})
+            else:
+                messages.error(request, unchanged % {"name": row.name})
 
     def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
         """Lock the row, so that it can't change between the form's comparison and its save."""
@@ -129,10 +183,10 @@ class EditableAdmin(DurableAdmin):
         selected = set(filter(statements.is_storable, request.POST.getlist(ACTION_CHECKBOX_NAME)))
         found = self.model.objects.using(self.using).filter(pk__in=selected).values_list("pk", flat=True)
         for key in sorted(selected.difference(found)):
-            self.report_deleted(request, key)
+            self._report_deleted(request, key)
         return super().response_action(request, queryset, *args, **kwargs)
 
-    def report_deleted(self, request: HttpRequest, key: str) -> None:
+    def _report_deleted(self, request: HttpRequest, key: str) -> None:
         text = _("%(kind)s '%(name)s' no longer exists.") % {"kind": self.opts.verbose_name, "name": key}
         self.message_user(request, text, messages.ERROR)
 
@@ -145,3 +199,27 @@ class EditableAdmin(DurableAdmin):
     def find_reason_to_keep(self, row: Any) -> str:
         """Return why the row can't be deleted, or "" if it can."""
         raise NotImplementedError
+
+
+class DeclarableAdmin(EditableAdmin):
+    """A ModelAdmin for queues and limits, which the settings may declare."""
+
+    def has_delete_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        return not (obj is not None and obj.code_owned) and super().has_delete_permission(request, obj)
+
+    def find_reason_to_keep(self, row: Any) -> str:
+        return self.explain_read_only(row)
+
+    def explain_read_only(self, obj: Any) -> str:
+        if obj is None or not obj.code_owned:
+            return ""
+        text = _("These limits are declared in DURABLE['%(setting)s'], so change them there.")
+        return text % {"setting": obj.setting}
+
+    @admin.display(description=gettext_lazy("defined in"))
+    def owner(self, obj: Any) -> str:
+        return _("settings") if obj.code_owned else _("database")
+
+
+def explain_refusal(refusal: Exception) -> str:
+    return str(capfirst(refusal.reason)) if isinstance(refusal, InvalidSchedule) else str(refusal)

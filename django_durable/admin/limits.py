@@ -18,9 +18,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_POST
 
-from django_durable.admin.base import DeclarableAdmin, log, may, require
+from django_durable.admin.base import log, may, require
 from django_durable.admin.display import NOTHING, LengthField, LinkedCount, back, chip, render_link
-from django_durable.admin.editing import EditableAdmin, EditForm
+from django_durable.admin.editing import DeclarableAdmin, EditForm
 from django_durable.core.states import Status
 from django_durable.database import statements
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit, UnknownWorkflow
@@ -68,7 +68,7 @@ class LimitForm(EditForm):
 
 
 @admin.register(Limit)
-class LimitAdmin(EditableAdmin, DeclarableAdmin):
+class LimitAdmin(DeclarableAdmin):
     form = LimitForm
     list_display = ["key", "running", "starts", "queued", "waiting_steps", "owner"]
     change_list_template = "admin/durable/limit/change_list.html"
@@ -82,9 +82,6 @@ class LimitAdmin(EditableAdmin, DeclarableAdmin):
 
     def get_fieldsets(self, request: HttpRequest, obj: Limit | None = None) -> Any:
         return [(None, {"fields": self.get_fields(request, obj), "description": self.explain_read_only(obj)})]
-
-    def find_reason_to_keep(self, row: Limit) -> str:
-        return self.explain_read_only(row)
 
     def get_urls(self) -> list[Any]:
         """Add the URLs that put a limit key on hold (pause it for a time) and that lift a hold."""

@@ -6,28 +6,16 @@ from collections.abc import Iterable
 from typing import Any
 
 from django import forms
-from django.contrib import admin, messages
-from django.contrib.admin.utils import unquote
-from django.db.models import QuerySet
+from django.contrib import admin
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, gettext_noop, ngettext
-from django.views.decorators.http import require_POST
+from django.utils.translation import gettext_lazy, gettext_noop
 
-from django_durable.admin.base import DeclarableAdmin, log, may, require
-from django_durable.admin.display import (
-    MAX_COUNTED,
-    NOTHING,
-    LinkedCount,
-    back,
-    chip,
-    format_age,
-    show_reasons,
-)
-from django_durable.admin.editing import EditableAdmin, EditForm
+from django_durable.admin.base import may
+from django_durable.admin.display import MAX_COUNTED, NOTHING, LinkedCount, chip, format_age, show_reasons
+from django_durable.admin.editing import DeclarableAdmin, EditForm
 from django_durable.core.states import BACKLOG, Status
 from django_durable.database import routing
 from django_durable.models import DEFAULT_QUEUE, Queue, Schedule, WorkflowStatus
@@ -44,23 +32,6 @@ SHORT_FORMS = {
 }
 OPTIONS = ("fair", "polling_interval", "waiting_holds_slot")
 MAX_VERSIONS = 5
-SWITCHES = {
-    "pause": (gettext_noop("paused"), gettext_lazy("Pause selected queues")),
-    "unpause": (gettext_noop("resumed"), gettext_lazy("Resume selected queues")),
-}
-UNCHANGED = {
-    "pause": gettext_lazy("Queue '%(name)s' was already paused."),
-    "unpause": gettext_lazy("Queue '%(name)s' was not paused."),
-}
-
-
-def _action(name: str) -> Any:
-    @admin.action(description=SWITCHES[name][1], permissions=["pause"])
-    def act(model_admin: Any, request: HttpRequest, queues: QuerySet[Queue]) -> None:
-        model_admin.switch(request, name, queues)
-
-    act.__name__ = name
-    return act
 
 
 class QueueForm(EditForm):
@@ -76,62 +47,42 @@ class QueueForm(EditForm):
 
 
 @admin.register(Queue)
-class QueueAdmin(EditableAdmin, DeclarableAdmin):
+class QueueAdmin(DeclarableAdmin):
     form = QueueForm
     list_display = ["name", "state", "queued", "running", "workers", "limits", "order", "owner"]
     search_fields = ["name"]
     change_list_template = "admin/durable/queue/change_list.html"
-    actions = [_action(name) for name in SWITCHES]
+    actions = ["pause", "unpause"]
+    buttons = ["pause", "unpause"]
+    button_permission = "pause_queue"
 
     def get_urls(self) -> list[Any]:
-        """Add the URLs that the pause and unpause buttons of all admin pages post to."""
-        switch = require_POST(self._switch_one)
-        own = [self.build_route(name, f"<path:key>/{name}/", switch, name=name) for name in SWITCHES]
-        own.append(self.build_route("pauses", "pauses/", self._pauses_view))
-        return own + super().get_urls()
+        return [self.build_route("pauses", "pauses/", self._pauses_view), *super().get_urls()]
 
     def _pauses_view(self, request: HttpRequest) -> HttpResponse:
         from django_durable.admin.pauses import pauses_view
 
         return pauses_view(request, self.admin_site)
 
-    def _switch_one(self, request: HttpRequest, key: str, name: str) -> HttpResponse:
-        queue = self.get_object(request, unquote(key))
-        require(request, "pause_queue")
-        if queue is None:
-            self.report_deleted(request, unquote(key))
-            return redirect(back(request, self.links.to("queue")))
-        self.switch(request, name, [queue])
-        return redirect(back(request, self.links.to("queue", queue.pk)))
+    @admin.action(description=gettext_lazy("Pause selected queues"), permissions=["button"])
+    def pause(self, request: HttpRequest, rows: Iterable[Queue]) -> None:
+        from django_durable.control import pause
 
-    def switch(self, request: HttpRequest, name: str, queues: Iterable[Queue]) -> None:
-        """Pause or unpause the queues, log the change in the admin history, and show a message.
+        done, unchanged = _("Queue '%(name)s' is paused."), _("Queue '%(name)s' was already paused.")
+        self.change_rows(request, rows, pause, gettext_noop("paused"), done, unchanged)
 
-        `name` is "pause" or "unpause".
-        """
-        from django_durable import control
+    @admin.action(description=gettext_lazy("Resume selected queues"), permissions=["button"])
+    def unpause(self, request: HttpRequest, rows: Iterable[Queue]) -> None:
+        from django_durable.control import unpause
 
-        verb = control.pause if name == "pause" else control.unpause
-        done, _description = SWITCHES[name]
-        switched = []
-        for queue in queues:
-            if verb(queue.name):
-                switched.append(queue)
-            else:
-                self.message_user(request, UNCHANGED[name] % {"name": queue.name}, messages.ERROR)
-        if count := len(switched):
-            log(request, switched, done)
-            text = ngettext("%(count)s queue %(done)s.", "%(count)s queues %(done)s.", count)
-            self.message_user(request, text % {"count": count, "done": _(done)}, messages.SUCCESS)
+        done, unchanged = _("Queue '%(name)s' is no longer paused."), _("Queue '%(name)s' was not paused.")
+        self.change_rows(request, rows, unpause, gettext_noop("resumed"), done, unchanged)
 
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        url = self.links.to("queue", page="pauses") if self.has_pause_permission(request) else ""
+        url = self.links.to("queue", page="pauses") if self.has_button_permission(request) else ""
         return super().changelist_view(request, {"pauses_url": url, **(extra_context or {})})
-
-    def has_pause_permission(self, request: HttpRequest) -> bool:
-        return may(request, "pause_queue")
 
     def has_delete_permission(self, request: HttpRequest, obj: Queue | None = None) -> bool:
         is_default = obj is not None and obj.name == DEFAULT_QUEUE
@@ -173,7 +124,7 @@ class QueueAdmin(EditableAdmin, DeclarableAdmin):
             switch = word, self.links.to("queue", queue.pk, page=name)
             context["durable"] = {
                 "state": self.state(queue),
-                "switch": switch if self.has_pause_permission(request) else None,
+                "switch": switch if self.has_button_permission(request) else None,
                 "pauses": self.links.to("queue", page="pauses"),
                 **(self._describe_runs(queue) if may(request, "view_workflowstatus") else {}),
             }

@@ -8,15 +8,14 @@ from typing import Any
 
 from django import forms
 from django.db import transaction
-from django.utils.text import capfirst
 from django.utils.timezone import get_default_timezone_name
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable import schedules
-from django_durable.admin.editing import EditForm
+from django_durable.admin.editing import EditForm, explain_refusal
 from django_durable.database import routing
-from django_durable.exceptions import DurableError, InvalidSchedule
+from django_durable.exceptions import DurableError
 from django_durable.inspection.payloads import check_edited
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
@@ -163,7 +162,3 @@ class ScheduleForm(EditForm):
             jitter=(given["jitter"] or timedelta()) if "jitter" in self.changed_data else None,
             **self._get_changes(),
         )
-
-
-def explain_refusal(refusal: Exception) -> str:
-    return str(capfirst(refusal.reason)) if isinstance(refusal, InvalidSchedule) else str(refusal)

@@ -6,23 +6,20 @@ from collections.abc import Iterable
 from datetime import datetime
 from typing import Any
 
-from django.contrib import admin, messages
-from django.contrib.admin.utils import unquote
+from django.contrib import admin
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect
 from django.utils.formats import date_format
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
-from django.views.decorators.http import require_POST
 
 from django_durable import schedules
-from django_durable.admin.base import log, may, require
+from django_durable.admin.base import may
 from django_durable.admin.display import NOTHING, ago, chip, moment, render_link, run_chip
 from django_durable.admin.editing import EditableAdmin
-from django_durable.admin.schedule_form import ARGUMENTS, ScheduleForm, explain_refusal
+from django_durable.admin.schedule_form import ARGUMENTS, ScheduleForm
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import DurableError
 from django_durable.inspection.arguments import is_redacted
@@ -38,77 +35,30 @@ FOUND = ["state", "when", "coming", "last_fired", "last_run"]
 DECLARED = gettext_lazy("This schedule is declared in the code with @schedule. Change it there.")
 
 
-def _action(function: str, description: Any, logged: str, done: Any, unchanged: Any = "") -> Any:
-    """Build an admin action that calls a function such as `schedules.pause()` on each selected schedule.
-
-    `logged` is the entry in the history. The message is `done`, or `unchanged` if the function returns False.
-    """
-
-    @admin.action(description=description, permissions=["change_any"])
-    def action(model_admin: Any, request: HttpRequest, rows: Iterable[Schedule]) -> None:
-        for row in rows:
-            try:
-                has_changed = getattr(schedules, function)(row.name) is not False
-            except DurableError as refusal:
-                text = _("Schedule '%(name)s': %(reason)s")
-                messages.error(request, text % {"name": row.name, "reason": explain_refusal(refusal)})
-                continue
-            if has_changed:
-                log(request, [row], logged)
-                messages.success(request, done % {"name": row.name})
-            else:
-                messages.error(request, unchanged % {"name": row.name})
-
-    action.__name__ = function
-    return action
-
-
-pause = _action(
-    "pause",
-    gettext_lazy("Pause selected schedules"),
-    gettext_noop("paused"),
-    gettext_lazy("Schedule '%(name)s' is paused."),
-    gettext_lazy("Schedule '%(name)s' was already paused."),
-)
-resume = _action(
-    "resume",
-    gettext_lazy("Resume selected schedules"),
-    gettext_noop("resumed"),
-    gettext_lazy("Schedule '%(name)s' is no longer paused."),
-    gettext_lazy("Schedule '%(name)s' was not paused."),
-)
-run_now = _action(
-    "run_now",
-    gettext_lazy("Run selected schedules now"),
-    gettext_noop("started"),
-    gettext_lazy("A run of schedule '%(name)s' has been queued."),
-)
-
-
 @admin.register(Schedule)
 class ScheduleAdmin(EditableAdmin):
     form = ScheduleForm
     list_display = ["name", "state", "when", "last_fired", "last_run", "next_run", "workflow", "runs"]
     search_fields = ["name", "workflow", "cron", "zone"]
-    actions = [pause, resume, run_now]
+    actions = ["pause", "resume", "run_now"]
+    buttons = ["pause", "resume", "run_now"]
+    button_permission = "change_schedule"
 
-    def get_urls(self) -> list[Any]:
-        """Add the URLs that the buttons on a schedule's page post to."""
-        view = require_POST(self._apply_action)
-        own = [
-            self.build_route(action.__name__, f"<path:key>/{action.__name__}/", view, action=action)
-            for action in (pause, resume, run_now)
-        ]
-        return own + super().get_urls()
+    @admin.action(description=gettext_lazy("Pause selected schedules"), permissions=["button"])
+    def pause(self, request: HttpRequest, rows: Iterable[Schedule]) -> None:
+        done, unchanged = _("Schedule '%(name)s' is paused."), _("Schedule '%(name)s' was already paused.")
+        self.change_rows(request, rows, schedules.pause, gettext_noop("paused"), done, unchanged)
 
-    def _apply_action(self, request: HttpRequest, key: str, action: Any) -> HttpResponse:
-        require(request, "change_schedule")
-        row = self.get_object(request, unquote(key))
-        if row is None:
-            self.report_deleted(request, unquote(key))
-            return redirect(self.links.to("schedule"))
-        action(self, request, [row])
-        return redirect(self.links.to("schedule", row.pk))
+    @admin.action(description=gettext_lazy("Resume selected schedules"), permissions=["button"])
+    def resume(self, request: HttpRequest, rows: Iterable[Schedule]) -> None:
+        done = _("Schedule '%(name)s' is no longer paused.")
+        unchanged = _("Schedule '%(name)s' was not paused.")
+        self.change_rows(request, rows, schedules.resume, gettext_noop("resumed"), done, unchanged)
+
+    @admin.action(description=gettext_lazy("Run selected schedules now"), permissions=["button"])
+    def run_now(self, request: HttpRequest, rows: Iterable[Schedule]) -> None:
+        done = _("A run of schedule '%(name)s' has been queued.")
+        self.change_rows(request, rows, schedules.run_now, gettext_noop("started"), done)
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
         facts = {"latest_id": select_last_outcome("pk"), "last_start": select_last_start()}
@@ -148,19 +98,12 @@ class ScheduleAdmin(EditableAdmin):
         if row is not None:
             self.complete_rows(request, [row])
             switch = ("pause", _("Pause")) if row.paused_at is None else ("resume", _("Resume"))
-            buttons = [switch, ("run_now", _("Run now"))] if self.has_change_any_permission(request) else []
+            buttons = [switch, ("run_now", _("Run now"))] if self.has_button_permission(request) else []
             context["durable"] = {
                 "buttons": [(label, links.to("schedule", row.pk, page=name)) for name, label in buttons],
                 "runs": links.runs(schedule=row.name),
             }
         return super().render_change_form(request, context, *args, **kwargs)
-
-    def has_change_any_permission(self, request: HttpRequest) -> bool:
-        """Return whether the user may pause and start schedules, including those declared in code."""
-        return super().has_change_permission(request)
-
-    def has_change_permission(self, request: HttpRequest, obj: Schedule | None = None) -> bool:
-        return not (obj is not None and obj.code_owned) and super().has_change_permission(request, obj)
 
     def has_delete_permission(self, request: HttpRequest, obj: Schedule | None = None) -> bool:
         return not (obj and self.find_reason_to_keep(obj)) and super().has_delete_permission(request, obj)

@@ -186,10 +186,12 @@ class TestQueueLimits:
 class TestPausing:
     def test_the_actions_pause_and_unpause_queues_and_log_each_change(self, admin_client):
         queue, other = QueueFactory.create(), QueueFactory.create()
-        assert act(admin_client, "pause", queue, other) == ["2 queues paused."]
+        assert act(admin_client, "pause", queue, other) == [
+            f"Queue '{name}' is paused." for name in sorted([queue.name, other.name])
+        ]
         assert act(admin_client, "pause", queue) == [f"Queue '{queue.name}' was already paused."]
         assert "Paused</span>" in admin_client.get(QUEUES).content.decode()
-        assert act(admin_client, "unpause", queue) == ["1 queue resumed."]
+        assert act(admin_client, "unpause", queue) == [f"Queue '{queue.name}' is no longer paused."]
         assert list(Queue.objects.filter(paused_at__isnull=False)) == [other]
         assert LogEntry.objects.count() == 3
 
