@@ -11,7 +11,7 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.urls import reverse
 
-from django_durable import logs, step, workflow
+from django_durable import Cancel, logs, step, workflow
 from django_durable.inspection import payloads
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.testing import drain
@@ -119,6 +119,18 @@ def test_no_log_line_shows_a_redacted_value(redacting, caplog):
     lines = [logs.JSONLines().format(record) for record in caplog.records]
     assert any("failed: ValueError" in line for line in lines)
     assert not any(SECRET in line for line in lines)
+
+
+def test_the_log_redacts_the_reason_for_which_a_run_cancels_itself(redacting, caplog):
+    @workflow(name="redacted.give_up")
+    def give_up(card):
+        raise Cancel(f"{card} is stolen")
+
+    give_up.enqueue(SECRET)
+    with caplog.at_level(logging.INFO, "django_durable"):
+        drain()
+    assert ("cancelled: a card is stolen" if redacting == "hide" else "cancelled: hidden") in caplog.text
+    assert SECRET not in caplog.text
 
 
 def test_a_replay_that_diverges_does_not_show_a_redacted_value(redacting):
