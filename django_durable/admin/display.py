@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import cache, lru_cache, wraps
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote as percent_encode
 from urllib.parse import quote_plus
@@ -352,29 +353,12 @@ def back(request: HttpRequest, otherwise: str) -> str:
     return url if is_here else otherwise
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ShownReason:
-    """A reason why a run is waiting, prepared for a template.
-
-    `links` holds (label, URL) pairs, and `unpause` is the URL of the unpause button.
-    """
-
-    text: str
-    ending: str
-    needs_you: bool
-    links: tuple[tuple[str, str], ...] = ()
-    unpause: str = ""
-    workflow: str | None = None
-    because: tuple[ShownReason, ...] = ()
-    is_task: bool = False  # whether `workflow` names a task
-
-
-def show_reasons(reasons: Sequence[Reason], links: Links, *, may_pause: bool) -> tuple[ShownReason, ...]:
+def show_reasons(reasons: Sequence[Reason], links: Links, *, may_pause: bool) -> list[SimpleNamespace]:
     """Prepare the explanations of why a run is waiting for display, adding links and an unpause button."""
 
-    def show(reason: Reason) -> ShownReason:
+    def show(reason: Reason) -> SimpleNamespace:
         since = [_("Since %(time)s.") % {"time": format_time(reason.since)}] if reason.since else []
-        return ShownReason(
+        return SimpleNamespace(
             text=" ".join([reason.text, *since]),
             ending=reason.ending,
             needs_you=reason.needs_you and reason.cause not in PAUSES,
@@ -385,7 +369,7 @@ def show_reasons(reasons: Sequence[Reason], links: Links, *, may_pause: bool) ->
             is_task=bool(reason.workflow and workflows.is_task(reason.workflow)),
         )
 
-    return tuple(map(show, reasons))
+    return list(map(show, reasons))
 
 
 def _list_links(reason: Reason, links: Links) -> Iterator[tuple[str, str]]:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, NamedTuple, cast
+from types import SimpleNamespace
+from typing import Any, cast
 
 from django import forms
 from django.contrib import admin, messages
@@ -40,15 +41,6 @@ from django_durable.runs.reasons.causes import format_rate, format_time
 from django_durable.runs.stats import Tally
 
 MAX_QUEUED = 100_000  # At most this many queued runs are read to count the backlog of each limit key.
-
-
-class HoldRow(NamedTuple):
-    """A table row for a limit key that is on hold (paused), with its counts of waiting runs and steps."""
-
-    key: str
-    chip: SafeString
-    queued: LinkedCount
-    steps: int
 
 
 class LimitForm(EditForm):
@@ -170,11 +162,11 @@ class LimitAdmin(DeclarableAdmin):
         queued, is_partial = self._count_queued() if holds else ({}, False)
         steps = count_waiting_steps(self.using) if holds else {}
         rows = [
-            HoldRow(
-                key,
-                chip(_("On hold until %(time)s") % {"time": format_time(until)}, "warn"),
-                LinkedCount(Tally(queued.get(key, 0), is_partial), self._link_to_runs(key, Status.ENQUEUED)),
-                steps.get(key, 0),
+            SimpleNamespace(
+                key=key,
+                chip=chip(_("On hold until %(time)s") % {"time": format_time(until)}, "warn"),
+                queued=self._link_to_queued(key, Tally(queued.get(key, 0), is_partial)),
+                steps=steps.get(key, 0),
             )
             for key, until in holds.items()
         ]
@@ -212,15 +204,15 @@ class LimitAdmin(DeclarableAdmin):
         )
         return counts, sum(counts.values()) >= MAX_QUEUED
 
-    def _link_to_runs(self, key: str, status: str) -> str:
-        return self.links.runs(status=status, q=f"limit:{key}")
+    def _link_to_queued(self, key: str, count: Tally) -> LinkedCount:
+        return LinkedCount(count, self.links.runs(status=Status.ENQUEUED, q=f"limit:{key}"))
 
     @admin.display(description=gettext_lazy("running"), ordering="running")
     def running(self, limit: Any) -> SafeString:
         used = limit.running if limit.max_running is None else _render_use(limit.running, limit.max_running)
         if limit.pattern:  # The list of runs can't be filtered by a pattern.
             return format_html("{} ({})", used, _("busiest key"))
-        return render_link(self._link_to_runs(limit.key, "in_flight"), used)
+        return render_link(self.links.runs(status="in_flight", q=f"limit:{limit.key}"), used)
 
     @admin.display(description=gettext_lazy("rate"), ordering="starts")
     def starts(self, limit: Any) -> SafeString | str:
@@ -233,7 +225,7 @@ class LimitAdmin(DeclarableAdmin):
     def queued(self, limit: Any) -> SafeString:
         if limit.pattern:
             return format_html("{}", limit.backlog)
-        return LinkedCount(limit.backlog, self._link_to_runs(limit.key, Status.ENQUEUED)).link
+        return self._link_to_queued(limit.key, limit.backlog).link
 
     @admin.display(description=gettext_lazy("waiting steps"))
     def waiting_steps(self, limit: Any) -> str:
