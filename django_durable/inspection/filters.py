@@ -24,6 +24,7 @@ from django_durable.database import statements
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
 from django_durable.inspection.names import find_unknown
+from django_durable.inspection.payload_search import NO_RUNS
 from django_durable.inspection.search import has_attributes, has_error, matches_search, with_kind
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
@@ -202,7 +203,6 @@ KINDS = {
     "was_interrupted": Q(WasInterrupted("activity")) | ENDED_HALFWAY,
 }
 TIMESTAMPS = {"created": "created_at", "started": "started_at", "completed": "completed_at"}
-NO_RUNS = Q(pk__in=[])
 
 
 def _has_executor(executor: str) -> Q:
@@ -237,7 +237,7 @@ def find(filters: Filters, using: str) -> list[WorkflowStatus]:
 
 def _warn_about_typos(filters: Filters, using: str) -> None:
     """Log the names that resemble known ones. It's no error, because another service may declare them."""
-    for unknown in find_unknown(filters, using):
+    for unknown in find_unknown(filters.name, filters.queue, filters.schedule, using):
         if unknown.meant and not unknown.has_runs(using):
             logger.warning("No run matches, and %s", unknown)
 

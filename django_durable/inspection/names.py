@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from typing import NamedTuple, Protocol
+from typing import NamedTuple
 
 from django_durable.conf import settings
 from django_durable.database.statements import is_storable
@@ -15,16 +15,7 @@ from django_durable.schedules.declare import declared
 
 KINDS = {"name": "workflow or task", "queue": "queue", "schedule_name": "schedule"}
 
-
-class NameFilters(Protocol):
-    """The part of `Filters` that is checked here."""
-
-    @property
-    def name(self) -> Collection[str] | None: ...
-    @property
-    def queue(self) -> Collection[str] | None: ...
-    @property
-    def schedule(self) -> Collection[str] | None: ...
+Names = Collection[str] | None
 
 
 class Unknown(NamedTuple):
@@ -47,14 +38,14 @@ def list_queue_names(using: str) -> set[str]:
     return {DEFAULT_QUEUE, *settings().queues, *Queue.objects.using(using).values_list("pk", flat=True)}
 
 
-def find_unknown(filters: NameFilters, using: str) -> Iterator[Unknown]:
-    for name in filters.name or ():
+def find_unknown(names: Names, queues: Names, schedules: Names, using: str) -> Iterator[Unknown]:
+    for name in names or ():
         if name not in workflows and not workflows.is_task(name):
             yield Unknown("name", name, workflows.meant_by(name))
-    for name in filters.queue or ():
+    for name in queues or ():
         if name not in (DEFAULT_QUEUE, *settings().queues) and name not in (known := list_queue_names(using)):
             yield Unknown("queue", name, closest(name, known))
-    schedules = Schedule.objects.using(using).values_list("pk", flat=True)
-    for name in filters.schedule or ():
-        if name not in declared and not (is_storable(name) and schedules.filter(pk=name).exists()):
-            yield Unknown("schedule_name", name, closest(name, [*declared, *schedules]))
+    stored = Schedule.objects.using(using).values_list("pk", flat=True)
+    for name in schedules or ():
+        if name not in declared and not (is_storable(name) and stored.filter(pk=name).exists()):
+            yield Unknown("schedule_name", name, closest(name, [*declared, *stored]))

@@ -55,7 +55,6 @@ from django_durable.core.header_keys import ABOUT_HEADER, RESTARTS_HEADER
 from django_durable.core.record_names import WAITS
 from django_durable.core.states import PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.exceptions.messages import legible
-from django_durable.inspection.filters import Filters
 from django_durable.inspection.history import REPORTED_PROGRESS, describe_call, read_percent
 from django_durable.inspection.names import find_unknown
 from django_durable.inspection.payloads import Payload, format_value
@@ -196,9 +195,9 @@ class BoundedList(RowLinks):
         """A hint for an empty list, if its workflow, queue or schedule resembles one that exists."""
         if self.result_count:
             return ""
-        get = self.chosen.filters.get
-        filters = Filters(name=get("name"), queue=get("queue"), schedule=get("schedule"))
-        names = [each.meant for each in find_unknown(filters, self.queryset.db) if each.meant]
+        given = {name: [value] for name, value in self.chosen.filters.items()}
+        unknown = find_unknown(given.get("name"), given.get("queue"), given.get("schedule"), self.queryset.db)
+        names = [each.meant for each in unknown if each.meant]
         return " ".join(gettext("Did you mean '%(name)s'?") % {"name": name} for name in names)
 
     @property
