@@ -80,9 +80,9 @@ def _is_allowed(kind: str, broad: str) -> bool:
     return broad == "anywhere" if kind in IN_PAYLOADS else broad != "contains" or kind not in IN_ATTRIBUTES
 
 
-def parse_search(term: str, using: str) -> tuple[str, str]:
-    """Split a search term into what to search, which is one of KINDS, and the text to search for."""
-    kind, text = map(str.strip, with_kind(term, using, payloads=True).split(":", 1))
+def split_search(term: str) -> tuple[str, str]:
+    """Split a result of `with_kind()` into what to search, which is one of KINDS, and the text to find."""
+    kind, text = map(str.strip, term.split(":", 1))
     would_match_all = not _trim(text) and kind in ("prefix", "text", *BROAD)
     return "exact" if would_match_all else kind, text
 
@@ -100,14 +100,14 @@ def matches_search(term: str, using: str, *, retrying: bool = False) -> Q:
 
     With `retrying`, a search for an error also finds the runs that are being retried because of it.
     """
-    kind, text = parse_search(term, using)
+    kind, text = split_search(with_kind(term, using, payloads=True))
     found = _build_search(kind, text, using)
     return found | _is_retrying(text) if retrying and kind in ("error", "text") else found
 
 
 def matches_by_index(term: str, using: str) -> Q:
     """Build a filter for those matches of a broad term that indexes find, without reading every run."""
-    broad, text = parse_search(term, using)
+    broad, text = split_search(with_kind(term, using, payloads=True))
     if broad not in BROAD:
         return NO_RUNS
     word = _trim(text)

@@ -188,7 +188,7 @@ class BoundedList(RowLinks):
     def description(self) -> str:
         """A readable summary of the active filters, including how the search term was interpreted."""
         filters = {name: value for name, value in self.chosen.filters.items() if name not in SCAN_LIMITS}
-        return ChosenRuns(filters, self.chosen.at).in_words(self.queryset.db)
+        return ChosenRuns(filters, self.chosen.at).in_words()
 
     @property
     def suggestion(self) -> str:

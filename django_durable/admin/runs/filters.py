@@ -41,7 +41,7 @@ from django_durable.inspection.search import (
     SCANNED,
     matches_by_index,
     matches_search,
-    parse_search,
+    split_search,
     with_kind,
 )
 from django_durable.models import WorkflowStatus
@@ -184,9 +184,9 @@ class ChosenRuns:
             return condition | unaffected | self.find_by_index(using)
         return condition
 
-    def in_words(self, using: str) -> str:
+    def in_words(self) -> str:
         """Describe the filters for the confirmation page and the admin history."""
-        words = {name: FILTERS[name].words(value, using) for name, value in self.filters.items()}
+        words = {name: FILTERS[name].words(value) for name, value in self.filters.items()}
         for name in words.keys() & SCAN_LIMITS if self.searches_broadly else ():
             words[name] = _("%(recent)s or an exact match") % {"recent": words[name]}
         return ", ".join(words.values())
@@ -248,31 +248,31 @@ def _find_backlog_limit(filters: Mapping[str, str], using: str) -> datetime | No
 class Filter:
     """Translates one query parameter of the run list into an argument of `Filters`.
 
-    `words(value, database)` describes the filter to the user. `parse(value, now)` returns the argument's
+    `words(value)` describes the filter to the user. `parse(value, now)` returns the argument's
     value, or None if nothing can match.
     """
 
     argument: str
-    words: Callable[[str, str], str]
+    words: Callable[[str], str]
     parse: Callable[[str, datetime], Any] = lambda value, at: value
 
 
-def _status_in_words(value: str, using: str) -> str:
+def _status_in_words(value: str) -> str:
     return _("status '%(status)s'") % {"status": STATUS_NAMES.get(value, value)}
 
 
-def _search_in_words(term: str, using: str) -> str:
+def _search_in_words(term: str) -> str:
     if not statements.is_storable(term):
         return term
-    kind, text = parse_search(term, using)
-    return FILTERS[kind].words(text, using) if kind in FILTERS else SEARCH_WORDS[kind] % {"term": text}
+    kind, text = split_search(term)
+    return FILTERS[kind].words(text) if kind in FILTERS else SEARCH_WORDS[kind] % {"term": text}
 
 
 def _within(argument: str, words: Any) -> Filter:
     """Build a URL filter for a recent period, chosen from SPANS."""
     return Filter(
         argument,
-        lambda value, using: f"{words} {SPANS[value][1] if value in SPANS else value}",
+        lambda value: f"{words} {SPANS[value][1] if value in SPANS else value}",
         lambda value, at: statements.aware(at) - SPANS[value][0] if value in SPANS else None,
     )
 
@@ -289,7 +289,7 @@ def instant(text: str, *, assume_local: bool = False) -> datetime | None:
 def _bound(argument: str, words: Any) -> Filter:
     """Build a URL filter for one end of a time range."""
 
-    def describe(value: str, using: str) -> str:
+    def describe(value: str) -> str:
         if moment := instant(value):
             return str(words) % {"time": format_time(moment)}
         text = _("invalid time '%(time)s'") % {"time": value}
@@ -303,7 +303,7 @@ def _bound(argument: str, words: Any) -> Filter:
 
 
 def _column(argument: str, what: Any) -> Filter:
-    return Filter(argument, lambda value, using: _("%(what)s '%(value)s'") % {"what": what, "value": value})
+    return Filter(argument, lambda value: _("%(what)s '%(value)s'") % {"what": what, "value": value})
 
 
 FILTERS = {
@@ -317,21 +317,21 @@ FILTERS = {
     "queue": _column("queue", gettext_lazy("queue")),
     "name": _column("name", gettext_lazy("workflow")),
     "version": _column("app_version", gettext_lazy("version")),
-    "error": Filter("error", lambda value, using: _("error '%(error)s'") % {"error": value}),
+    "error": Filter("error", lambda value: _("error '%(error)s'") % {"error": value}),
     "schedule": _column("schedule", gettext_lazy("schedule")),
     "parent": _column("parent", gettext_lazy("started by")),
     "level": Filter(
-        "is_top_level", lambda value, using: _("top-level runs"), lambda value, at: value == "top" or None
+        "is_top_level", lambda value: _("top-level runs"), lambda value, at: value == "top" or None
     ),
     "interrupted": Filter(
-        "was_interrupted", lambda value, using: _("interrupted runs"), lambda value, at: value == "1" or None
+        "was_interrupted", lambda value: _("interrupted runs"), lambda value, at: value == "1" or None
     ),
     "about": Filter(
         "about",
-        lambda value, using: _("about '%(row)s'") % {"row": value},
+        lambda value: _("about '%(row)s'") % {"row": value},
         lambda value, at: RowKey(value),  # A link has the stored key, whose model may no longer exist.
     ),
-    "executor": Filter("executor", lambda value, using: _("on worker '%(id)s'") % {"id": value}),
+    "executor": Filter("executor", lambda value: _("on worker '%(id)s'") % {"id": value}),
     "since": _bound("created_after", gettext_lazy("created since %(time)s or unfinished")),
     "unfinished_since": _bound("created_after", gettext_lazy("created since %(time)s or finished")),
     "q": Filter("search", _search_in_words),
