@@ -21,7 +21,7 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.row_keys import build_row_keys, expand_row_keys, list_prefixes, parse_row_key
 from django_durable.runs.caller_context import build_tenant_filter
 
-MAX_SHOWN = 20  # runs in a panel, and rows on the page of a run
+MAX_SHOWN = 20  # runs
 
 
 class RunsPanel:
