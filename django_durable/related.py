@@ -71,7 +71,6 @@ class Runs:
             self._connect(model)
 
     def _connect(self, sender: type[models.Model], **kwargs: Any) -> None:
-        """Connect the signal receivers that cancel a model instance's runs when the instance is deleted."""
         concrete = sender._meta.concrete_model  # This is None until the class is complete.
         family = list(iter_subclasses(concrete)) if concrete else []
         owners = {

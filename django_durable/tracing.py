@@ -116,7 +116,6 @@ def _use_context(context: Context) -> Iterator[None]:
 
 
 def _record_error(span: Span, error: BaseException, workflow: str | None) -> None:
-    """Mark an OpenTelemetry span as failed, and attach the redacted error to it."""
     if isinstance(error, ControlFlow) and not isinstance(error, Fail):
         # An exception such as Suspended isn't a failure.
         span.set_attribute("durable.left_by", type(error).__name__)

@@ -76,7 +76,6 @@ class LimitAdmin(DeclarableAdmin):
         return [(None, {"fields": self.get_fields(request, obj), "description": self.explain_read_only(obj)})]
 
     def get_urls(self) -> list[Any]:
-        """Add the URLs that put a limit key on hold (pause it for a time) and that lift a hold."""
         view = require_POST(self._change_hold)
         return [
             self.build_route("hold", "hold/", view, change=self._hold),
@@ -137,10 +136,7 @@ class LimitAdmin(DeclarableAdmin):
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show the list of limits, and above it the limit keys that are on hold (paused for a time).
-
-        Holds are listed separately because a key can be on hold without having a Limit row.
-        """
+        """Show the holds above the list, because a key can be on hold without having a Limit row."""
         return super().changelist_view(request, self._describe_holds(request) | (extra_context or {}))
 
     def render_change_form(
@@ -151,10 +147,7 @@ class LimitAdmin(DeclarableAdmin):
         return super().render_change_form(request, context, *args, **kwargs)
 
     def _describe_holds(self, request: HttpRequest, limit: Limit | None = None) -> dict[str, Any]:
-        """Return the template context for the table of limit keys that are on hold (paused for a time).
-
-        With `limit`, include only the keys to which that Limit row applies.
-        """
+        """Return the template context for all holds, or for those of the keys that `limit` applies to."""
         holds = read_holds(self.using)
         if holds and limit is not None:
             limits = read_limits(holds, self.using)

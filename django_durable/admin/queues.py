@@ -205,7 +205,6 @@ def _group_fields(limits: list[str]) -> list[str | tuple[str, str]]:
 
 
 def _describe_limits(queue: Queue, limits: list[str]) -> str:
-    """Return display text for those of the queue's concurrency and rate limits in `limits` that are set."""
     words = []
     for name in limits:
         if (count := getattr(queue, name)) is None:

@@ -382,7 +382,6 @@ class History:
         return call
 
     def _add_batches(self, position: Record) -> None:
-        """Add an in_batches() loop to `self.calls`, given the record of its progress."""
         begin, end = self._find_first_attempt(position), position.completed_at
         call = RunCall(number=position.step, name=position.name, begin=begin, end=end, record=position)
         self.calls.append(self._finish(position, call, State.WAITING))

@@ -141,7 +141,6 @@ def format_status(run: WorkflowStatus, reasons: Sequence[Reason]) -> str:
 
 
 def _format_crashes(history: History) -> Iterator[str]:
-    """Yield a line that says how often the run has lost its worker, if it ever has."""
     run = history.run
     events = [entry.get("event") for entry in history.activity]
     if run.status == PARKED:
@@ -200,7 +199,6 @@ def _read_retries(history: History) -> dict[int, Retries]:
 
 
 def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[str]:
-    """Yield the lines of a table of a run's latest steps, sleeps, waits and child runs."""
     calls = history.calls[-MAX_STEPS:]
     records = [call.record for call in calls if call.record]
     # Only errors and the progress of batches are shown. Other results may be large.

@@ -177,7 +177,6 @@ def _run_trial(
 
 @contextmanager
 def _rolled_back() -> Iterator[None]:
-    """Roll back the block's changes in all databases when it exits."""
     with ExitStack() as stack:
         for alias in connections:
             with suppress(AssertionError):  # Django raises this for databases that the test may not use.
@@ -229,10 +228,7 @@ def _describe_trial(crash: CrashPoint | None) -> str:
 
 
 def _describe_repeats(trial: Trial, plain: Trial | None) -> list[str]:
-    """Return a message for each step that the crash in `trial` caused to start again.
-
-    `plain` is the trial without a crash, for comparison.
-    """
+    """Return a message for each step that the crash in `trial` caused to start again."""
     extra = set(trial.points) - set((plain or trial).points)
     return sorted({f"Step {point.step!r} was started again." for point in extra if point.moment == "before"})
 

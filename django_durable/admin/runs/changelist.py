@@ -334,7 +334,6 @@ class ListRows:
         return format_html(state, status_chip(label), self.gettext("Queue"), queue)
 
     def _render_context(self, run: ListedRun) -> SafeString:
-        """Render a run's arguments and priority, with links to its parent and its related model instances."""
         parts = []
         if arguments := self._format_arguments(run):
             parts.append(format_html('<code title="{0}">{0}</code>', arguments))
@@ -351,10 +350,6 @@ class ListRows:
         return SafeString(f'<span class="durable-below durable-context">{" ".join(parts)}</span>')
 
     def _list_notes(self, run: ListedRun, facts: RunFacts) -> list[str]:
-        """Return HTML notes for a run's row: a badge for the state of its undo, and a progress bar.
-
-        If the run is itself an undo or a failure handler, a note links to the original run.
-        """
         notes = [undo_chip(facts), describe_follow_up(facts, self.links)]
         if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
             bar = '<progress max="100" value="{0}" aria-label="{1}"></progress> {0} %'
@@ -407,7 +402,6 @@ class ListRows:
         return ""
 
     def _describe_execution(self, worker: str, running: list[Any] | None, last: list[Any] | None) -> str:
-        """Describe where a run is executing, as "Step <name> on <worker>" or "After <name> on <worker>"."""
         # Each is [step number, name, ...]. `running` is from the worker's heartbeat, `last` from the history.
         if running and (last is None or running[0] > last[0]):
             text, step = gettext("Step %(step)s on %(worker)s"), running[1]
@@ -428,10 +422,7 @@ class ListRows:
         return _shorten(", ".join(f"{name}={text}" for name, text in dict.fromkeys(given) if name))
 
     def _render_button(self, run: ListedRun, facts: RunFacts) -> SafeString | str:
-        """Render the button in a run's row: review an approval request, retry, resume, start or cancel.
-
-        Return "" if the user can do none of these to the run.
-        """
+        """Render the button in a run's row: review an approval request, retry, resume, start or cancel."""
         if (run.wait_topic or "").startswith(APPROVAL_TOPIC):
             return _render_link_button(self.links.run(run.pk), gettext("Review"), run)
         command = find_next_command(facts, self.commands) or self.commands.get("cancel")

@@ -269,7 +269,6 @@ def _search_in_words(term: str) -> str:
 
 
 def _within(argument: str, words: Any) -> Filter:
-    """Build a URL filter for a recent period, chosen from SPANS."""
     return Filter(
         argument,
         lambda value: f"{words} {SPANS[value][1] if value in SPANS else value}",
@@ -287,7 +286,6 @@ def instant(text: str, *, assume_local: bool = False) -> datetime | None:
 
 
 def _bound(argument: str, words: Any) -> Filter:
-    """Build a URL filter for one end of a time range."""
 
     def describe(value: str) -> str:
         if moment := instant(value):

@@ -56,10 +56,7 @@ def _may_view_runs(site: AdminSite, request: HttpRequest) -> bool:
 
 
 def _build_panel(site: AdminSite, request: HttpRequest, keys: Sequence[str], using: str) -> dict[str, Any]:
-    """Return the template context that lists the latest runs about a model instance in one database.
-
-    `keys` identify the instance, as in "shop.order:7". Runs get links if `site` has an admin for them.
-    """
+    """Return the template context that lists the latest runs about a model instance in one database."""
     if problem := find_database_problem():
         return {"problem": problem}
     run_admin = site.get_model_admin(WorkflowStatus) if site.is_registered(WorkflowStatus) else None

@@ -89,7 +89,6 @@ def _describe_plan(using: str) -> str:
 
 
 def _filter_unfinished(using: str) -> QuerySet[WorkflowStatus]:
-    """Return the unfinished runs, including those that were quarantined after repeated crashes."""
     runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using)
     # If a quarantined run were left in a copied database, cancelling it there would undo its steps.
     return runs.filter(status__in=[*ACTIVE, PARKED])
