@@ -195,15 +195,11 @@ class Steps:
         return [self._build_row(call, payloads, children.get(call.child or "")) for call in calls]
 
     def _read_payloads(self, numbers: list[int], columns: dict[str, Any]) -> dict[int, Any]:
-        if not numbers:
-            return {}
         steps = self.history.stored_steps.filter(step__in=numbers)
         rows: Any = steps.annotate(**columns).values_list("step", "serialization", *columns, named=True)
         return {row.step: row for row in rows}
 
     def _read_children(self, ids: list[str]) -> dict[str, WorkflowStatus]:
-        if not ids:
-            return {}
         runs = WorkflowStatus.objects.using(self.history.using).filter(pk__in=ids)
         children = list(runs.only(*CHILD_COLUMNS).annotate(clock=ClockTimestamp()))
         if waiting := [child for child in children if child.status in (Status.WAITING, Status.DELAYED)]:
