@@ -153,8 +153,6 @@ def _find_ignored_apps(app: Any) -> Iterator[CheckMessage]:
 
 def _find_ignored_settings(app: Any) -> Iterator[CheckMessage]:
     for name, entry in support.SETTINGS.items():
-        if name == "task_protocol":  # E030
-            continue
         if project.is_set(app, name) and entry.reports(app.conf[name], DEFAULTS.get(name)):
             yield _report_ignored(f"Celery's setting {name}", entry.hint, is_error=entry.is_error)
 
@@ -192,7 +190,7 @@ def _find_ignored_queue_arguments(app: Any) -> Iterator[CheckMessage]:
 
 def _find_ignored_receivers(app: Any) -> Iterator[CheckMessage]:
     for name, entry in support.SIGNALS.items():
-        is_sent = entry.level != "reported" or (name == "beat_init" and not beat.replaces_beat(app))
+        is_sent = name == "beat_init" and not beat.replaces_beat(app)
         for receiver in () if is_sent else list_receivers(getattr(signals, name)):
             if not (module := getattr(receiver, "__module__", "")).startswith(KNOWN_RECEIVERS):
                 yield _report_ignored(f"the receiver of Celery's signal {name} in {module}", entry.hint)

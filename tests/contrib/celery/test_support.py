@@ -15,6 +15,7 @@ from kombu import Queue
 
 from django_durable import retrieve
 from django_durable.contrib.celery import support
+from tests.contrib.celery import features
 from tests.contrib.celery.project import CONFIG
 
 # Settings with these prefixes belong to other result backends, which still read them.
@@ -29,25 +30,29 @@ def check():
 
 def test_the_support_table_covers_every_celery_setting():
     names = {name for name in DEFAULTS if name.partition("_")[0] not in BACKEND_PREFIXES.split()}
-    assert names - set(support.SETTINGS) == set()
+    known = {*features.HONOURED_SETTINGS.split(), *features.IRRELEVANT_SETTINGS.split(), *support.SETTINGS}
+    assert names - known == {"task_protocol"}  # It has a check of its own.
 
 
 def test_the_support_table_covers_every_task_option():
     names = {name for name, value in vars(Task).items() if name[0] != "_" and not inspect.isroutine(value)}
     names -= {"app", "from_config", "request", "request_stack", "MaxRetriesExceededError", "OperationalError"}
-    assert (names | set(dict(Task.from_config))) - set(support.TASK_OPTIONS) == set()
+    known = {*features.HONOURED_TASK_OPTIONS.split(), *features.IRRELEVANT_TASK_OPTIONS.split()}
+    assert (names | set(dict(Task.from_config))) - known - set(support.TASK_OPTIONS) == set()
 
 
 def test_the_support_table_covers_every_celery_signal():
     names = {name for name, value in vars(signals).items() if isinstance(value, signals.Signal)}
-    assert names - set(support.SIGNALS) == set()
+    known = {*features.HONOURED_SIGNALS.split(), *features.IRRELEVANT_SIGNALS.split(), *support.SIGNALS}
+    assert names - known == set()
 
 
 def test_every_remote_command_behaves_as_the_support_table_says(app):
     for name in Panel.data:
-        if support.COMMANDS[name].level == "honoured":
+        if name in features.HONOURED_COMMANDS.split():
             app.control.broadcast(name, {"task_id": "unknown", "ids": []}, reply=True)
         else:
+            assert name in support.COMMANDS
             with pytest.raises(NotImplementedError, match=name):
                 app.control.broadcast(name)
 
