@@ -122,7 +122,7 @@ def list_consequences(verb: str, run: RunFacts) -> list[Consequence]:
         Consequence.FOLLOW_UP_STOPS: cancels and run.follows is not None,
         Consequence.MAY_FINISH: cancels and run.status == Status.PENDING,
         Consequence.HANDLER_HAS_STARTED: repeats and has_handler and has_ended_badly,
-        Consequence.ORIGINAL_CONTINUES: copies and run.status not in FINAL,
+        Consequence.ORIGINAL_CONTINUES: copies and (run.status not in FINAL or run.is_stopping),
         Consequence.AT_MOST_ONCE: repeats and run.has_begun,
         Consequence.TASK_RESTARTS: (repeats or verb == "retry_now") and is_task,
         Consequence.LATE: repeats and run.was_late,

@@ -49,6 +49,7 @@ class RunFacts(NamedTuple):
     follows: str | None  # the run whose undo or failure handler this is
     has_undo: bool
     undo_status: str | None  # None if no undo has been enqueued yet, or if it has been deleted
+    is_stopping: bool  # whether it was cancelled, but its code is still executing
     awaits_turn: bool
     is_backing_off: bool
     has_changed_arguments: bool

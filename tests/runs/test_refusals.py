@@ -20,7 +20,7 @@ from tests.admin.runs import back_off, run_in
 from tests.factories import LimitFactory, QueueFactory
 from tests.support.context import TENANT_HOOK, TenantHook, tenant
 from tests.support.follow_ups import prune, shop  # noqa: F401
-from tests.support.worker_jobs import claim_ready, free_slot
+from tests.support.worker_jobs import claim_ready, enforce_deadlines, free_slot
 from tests.system.races.executions import owner, recover
 from tests.testapp.workflows import echo
 
@@ -246,6 +246,16 @@ def test_set_delay_moves_the_next_attempt_of_a_snoozed_step(delay):
         shift(60)
     drain()
     assert run.status == Status.SUCCESS
+
+
+def test_a_fork_is_said_to_overlap_with_a_timed_out_run_until_its_code_has_stopped():
+    run = echo.using(timeout=60).enqueue(1)
+    (running,) = claim_ready()
+    WorkflowStatus.objects.update(deadline=timezone.now())
+    assert enforce_deadlines() == (run.id,)
+    assert "will continue alongside" in command("fork", run.id, "--dry-run")
+    free_slot(running.fence)
+    assert "will continue alongside" not in command("fork", run.id, "--dry-run")
 
 
 # Deleting a run whose code has not stopped

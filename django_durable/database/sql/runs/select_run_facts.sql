@@ -34,7 +34,7 @@ WITH RECURSIVE family AS (
     FROM (SELECT id, max(step) AS step FROM not_undone WHERE id IS NOT NULL GROUP BY id) AS last
 )
 SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows', {{has_undo}}, {{undo_status}},
-    w.delay_until IS NOT DISTINCT FROM {{awaiting_turn}},
+    w.cancelled_claim IS NOT NULL, w.delay_until IS NOT DISTINCT FROM {{awaiting_turn}},
     CASE w.status
         WHEN 'DELAYED' THEN w.attempt > 0 AND ({{stop_mark}} <> '') IS NOT TRUE
         WHEN 'WAITING' THEN (
