@@ -1,5 +1,9 @@
 """Re-exports `django.tasks`, or its backport django-tasks on Django 5.2."""
 
+# Everything that is imported here is exported.
+# mypy: implicit-reexport
+# ruff: noqa: F401
+
 from __future__ import annotations
 
 from importlib.util import find_spec
@@ -62,29 +66,3 @@ else:
     AnyTaskContext = TaskContext
 
     class GenericTask(Task, Generic[P, R]): ...
-
-
-__all__ = [
-    "AnyTask",
-    "AnyTaskContext",
-    "BaseTaskBackend",
-    "DummyBackend",
-    "GenericTask",
-    "ImmediateBackend",
-    "InvalidTask",
-    "Task",
-    "TaskContext",
-    "TaskError",
-    "TaskResult",
-    "TaskResultDoesNotExist",
-    "TaskResultStatus",
-    "log_task_enqueued",
-    "log_task_finished",
-    "log_task_started",
-    "normalize_json",
-    "task_backends",
-    "task_enqueued",
-    "task_finished",
-    "task_logger",
-    "task_started",
-]
