@@ -33,20 +33,6 @@ class Schedulable(Protocol):
     def options(self) -> Options: ...
 
 
-class Source(Protocol):
-    """The name, import path and function of a scheduled workflow or task.
-
-    These are available to `@schedule` even while the function's module is still being imported.
-    """
-
-    @property
-    def name(self) -> str: ...
-    @property
-    def origin(self) -> str: ...
-    @property
-    def function(self) -> Callable[..., Any]: ...
-
-
 S = TypeVar("S")
 
 
@@ -56,7 +42,8 @@ class DeclaredSchedule:
 
     name: str
     target: Schedulable
-    source: Source
+    origin: str  # the dotted path of `function`
+    function: Callable[..., Any]
     cron: str | None
     every: timedelta | None
     timezone: str
@@ -131,7 +118,8 @@ def schedule(
             DeclaredSchedule(
                 name=source.name if name is None else name,
                 target=starts,
-                source=source,
+                origin=source.origin,
+                function=source.function,
                 cron=None if cron is None else read_cron(cron),
                 every=check_optional_duration("every", every),
                 timezone=get_default_timezone_name() if timezone is None else time_zone(timezone).key,
@@ -145,10 +133,11 @@ def schedule(
     return declare
 
 
-def _check_target(target: Any, call: Call) -> tuple[Schedulable, Source]:
+def _check_target(target: Any, call: Call) -> tuple[Schedulable, Any]:
     """Raise TypeError unless `target` is a workflow or task that can be scheduled with these arguments.
 
-    Return (the object to enqueue, its declaration).
+    Return the object to enqueue, and one with its `name`, `origin` and `function`. Unlike a task's
+    declaration, these are available while its module is still being imported.
     """
     if hasattr(target, "as_scheduled"):
         task = target.as_scheduled(*call)
@@ -165,13 +154,11 @@ def _check_target(target: Any, call: Call) -> tuple[Schedulable, Source]:
 def _add(new: DeclaredSchedule) -> None:
     """Register a schedule. A duplicate name is an error unless its module is being reloaded."""
     old = declared.get(new.name)
-    if old is not None:
-        one, other = old.source, new.source
-        if one.function is other.function or one.origin != other.origin:
-            raise DuplicateDeclaration(
-                f"two schedules have the name {new.name!r}: {one.origin} and {other.origin}. "
-                'Rename one with @schedule(name="…").'
-            )
+    if old is not None and (old.function is new.function or old.origin != new.origin):
+        raise DuplicateDeclaration(
+            f"two schedules have the name {new.name!r}: {old.origin} and {new.origin}. "
+            'Rename one with @schedule(name="…").'
+        )
     declared[new.name] = new
 
 
