@@ -230,7 +230,6 @@ def _can_use_connection(attempt: Attempt) -> bool:
 
 
 def _find_attempt(request: Any) -> Attempt | None:
-    """Return the current attempt if this Celery request belongs to it, otherwise None."""
     attempt = current_attempt.get()
     if attempt is None or request is None or request.id != attempt.message.id or request.is_eager:
         return None

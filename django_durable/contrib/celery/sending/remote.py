@@ -215,7 +215,6 @@ def _list_queues(node: Node, **_: Any) -> list[dict[str, Any]]:
 
 
 def _list_revoked(node: Node, **_: Any) -> list[str]:
-    """Return the ids of recently revoked tasks."""
     notes = get_rows(Result).filter(key__startswith=revocations.PREFIX, expires_at__gt=Now())
     ids = {key.removeprefix(revocations.PREFIX) for key in notes.values_list("key", flat=True)}
     # Include cancelled runs, because a revocation is deleted once its run has been cancelled.
