@@ -3,6 +3,7 @@ from __future__ import annotations
 import re
 
 from django_durable import control, workflow
+from django_durable.models import Queue
 from django_durable.testing import drain
 from tests.docs.page import DOCS
 from tests.testapp.models import Customer, Order
@@ -15,7 +16,8 @@ def test_each_search_on_the_page_finds_only_the_run_that_it_describes(load_page)
             raise ConnectionError("The teapot was not shipped")
 
     order = Order.objects.create(pk=4711, customer=Customer.objects.create())
-    wanted = fulfil.using(id="01a29a34-6ff5", limit_key="account:7", about=order)
+    Queue.objects.set("mail")
+    wanted = fulfil.using(id="01a29a34-6ff5", queue="mail", limit_key="account:7", about=order)
     load_page("production/admin.md").run_snippet("attributes=", fulfil=wanted)
     fulfil.using(id="other").enqueue(7)
     drain()
