@@ -148,6 +148,37 @@ def test_async_runs_that_wait_for_a_lock_free_their_slots_and_threads(start_work
     assert [run.result(timeout=20) for run in runs] == [None] * 10
 
 
+def test_a_step_that_waits_for_a_lock_keeps_what_a_stored_function_has_set(start_worker, caplog, monkeypatch):
+    @step
+    def send_as_tenant():
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT select_tenant('acme')")
+        send("ledger", 1)
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT current_setting('app.tenant', true)")
+            return cursor.fetchone()[0]
+
+    @workflow(name="open.caller")
+    def caller():
+        return send_as_tenant()
+
+    monkeypatch.setattr(locks, "LONG_LOCK", 0.3)
+    ledger.using(id="ledger").enqueue()
+    drain()
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "CREATE FUNCTION select_tenant(text) RETURNS text RETURN set_config('app.tenant', $1, false)"
+        )
+        try:
+            with left_open(send, "ledger", 0):
+                run = caller.enqueue()
+                start_worker()
+                until(lambda: "locked by an open transaction" in caplog.text)
+            assert run.result(timeout=20) == "acme"
+        finally:
+            cursor.execute("DROP FUNCTION select_tenant")
+
+
 def test_runs_blocked_by_an_uncommitted_send_free_their_worker_slots(start_worker):
     runs = [ledger.enqueue() for _ in range(MANY)]
     with left_open(send_many, runs, "hello"):
