@@ -48,13 +48,12 @@ def _installed(django_db_setup, django_db_blocker):
 def app(_installed, db):
     """The Celery app, whose settings a test may change."""
     from django_durable.contrib.celery import worker
-    from django_durable.contrib.celery.executing import attempts, runs
+    from django_durable.contrib.celery.executing import runs
     from django_durable.contrib.celery.sending import beat, channel
 
     for each in (beat.send_entry, runs.report_ending):
         workflows.add(each.declaration)
-    cached = (runs.declare, worker.load_app, attempts._warn_about_threads)
-    for function in (*cached, channel._warn_about_events):
+    for function in (runs.declare, worker.load_app, channel._warn_about_events):
         function.cache_clear()
     project.calls.clear()
     project.app.set_current()

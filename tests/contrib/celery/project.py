@@ -17,6 +17,7 @@ ADAPTER = "django_durable.contrib.celery"
 CONFIG = {
     "broker_transport": f"{ADAPTER}.transport:Transport",
     "result_backend": f"{ADAPTER}.results:Backend",
+    "worker_pool": "threads",
 }
 
 app = Celery("shop", set_as_current=False)

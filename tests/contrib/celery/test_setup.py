@@ -159,7 +159,7 @@ def test_the_celery_guides_example_setup_passes_the_checks_and_can_send_a_task(s
     given = {"INSTALLED_APPS": []}
     exec(setup, given)
     assert given["INSTALLED_APPS"] == ["django_durable", ADAPTER]
-    assert {name: given[f"CELERY_{name.upper()}"] for name in CONFIG} == CONFIG
+    assert {name: given[f"CELERY_{name.upper()}"] for name in CONFIG} == CONFIG | {"worker_pool": "prefork"}
 
     settings.CELERY_DURABLE_QUEUES = ["mail"]
     exec(moving, given)

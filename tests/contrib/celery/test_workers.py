@@ -34,17 +34,19 @@ from tests.support.workers import _environment
 pytestmark = pytest.mark.django_db(transaction=True)
 
 
-@pytest.mark.parametrize(
-    ("slots", "pool", "warns"), [(2, None, True), (2, "threads", False), (1, None, False)]
-)
-def test_concurrent_tasks_in_one_process_log_a_warning_unless_a_pool_is_configured(
-    app, caplog, slots, pool, warns
-):
-    app.conf.update({"worker_pool": pool} if pool else {})
+def test_a_worker_refuses_to_start_until_the_project_has_chosen_a_pool(app):
+    app.conf.update(worker_pool=None)
+    result = nap.delay(0)
+    with pytest.raises(CommandError, match="Set CELERY_WORKER_POOL = 'prefork'"):
+        call_command("run_queues", "--burst")
+    assert retrieve(result.id).status == "ENQUEUED"
+
+
+@pytest.mark.parametrize("slots", [1, 2])
+def test_a_worker_that_executes_tasks_in_threads_sends_worker_process_init(slots):
     results = [nap.delay(0.3), nap.delay(0.3)]
     call_command("run_queues", "--burst", f"--slots={slots}")
-    assert [each.get(LONGEST) for each in results] == [True, True]  # worker_process_init was sent
-    assert ("CELERY_WORKER_POOL = 'prefork'" in caplog.text) == warns
+    assert [each.get(LONGEST) for each in results] == [True, True]
 
 
 @pytest.mark.parametrize(("tasks", "seconds", "retries"), [(200, 0.02, 0), (1, 0.3, 1)])

@@ -56,6 +56,7 @@ WORKFLOWS = """
 CELERY_SETTINGS = """
     INSTALLED_APPS += ["django_durable.contrib.celery"]
     CELERY_BROKER_TRANSPORT = "django_durable.contrib.celery.transport:Transport"
+    CELERY_WORKER_POOL = "threads"
     CELERY_RESULT_BACKEND = "django_durable.contrib.celery.results:Backend"
 """
 CELERY_TASK = """

@@ -19,6 +19,7 @@ INSTALLED_APPS += ["django_durable.contrib.celery"]
 DURABLE |= {"QUEUES": {"later": {}}, "CURSORS": "always"}
 CELERY_BROKER_TRANSPORT = "django_durable.contrib.celery.transport:Transport"
 CELERY_RESULT_BACKEND = "django_durable.contrib.celery.results:Backend"
+CELERY_WORKER_POOL = "threads"
 app = Celery("app")
 app.config_from_object("django.conf:settings", namespace="CELERY")
 app.set_default()

@@ -11,6 +11,10 @@ from django_durable.contrib import integration
 from django_durable.contrib.celery.project import get_app, is_set, uses_adapter
 
 PREFORK = ("prefork", "processes", "celery.concurrency.prefork:TaskPool")
+NO_POOL = (
+    "Choose how Celery tasks are executed. Set CELERY_WORKER_POOL = 'prefork' to give each slot a process, "
+    "as Celery does by default, or 'threads' if your tasks are thread-safe."
+)
 
 
 def asks_for_prefork(app: Any) -> bool:
@@ -20,8 +24,13 @@ def asks_for_prefork(app: Any) -> bool:
 
 
 def read_prefork() -> integration.Prefork | None:
+    """Return the settings of the prefork pool, or None for threads. The project has to choose one of them."""
     app = get_app()
-    if not (uses_adapter(app) and asks_for_prefork(app) and integration.can_fork()):
+    if not uses_adapter(app):
+        return None
+    if not is_set(app, "worker_pool"):
+        raise ImproperlyConfigured(NO_POOL)
+    if not (asks_for_prefork(app) and integration.can_fork()):
         return None
     kilobytes = _read_count(app, "worker_max_memory_per_child")
     recycling = integration.Recycling(
