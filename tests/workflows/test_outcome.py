@@ -22,6 +22,7 @@ from django_durable.exceptions import (
 )
 from django_durable.models import StepOutput, WorkflowStatus
 from tests.factories import StepFactory
+from tests.support.lenient_runs import make_lenient
 from tests.support.worker_jobs import end_delays
 from tests.testapp.workflows import echo
 
@@ -286,7 +287,7 @@ class TestSnoozeFailAndCancel:
         drain()
         assert run.result() == "done"
 
-    def test_a_step_that_failed_before_a_snooze_stays_failed_after_it(self, drain):
+    def test_a_lenient_runs_step_that_failed_before_a_snooze_stays_failed_after_it(self, drain):
         hits = []
 
         @step
@@ -303,7 +304,7 @@ class TestSnoozeFailAndCancel:
                 raise Snooze(60)
 
         runs: list[int] = []
-        run = body.enqueue()
+        run = make_lenient(body.enqueue())
         for _ in range(3):
             drain()
             end_delays()

@@ -1,10 +1,10 @@
-"""A warning is logged if a replay snoozes forever or skips an undone step."""
+"""A warning is logged if a replay skips an undone step."""
 
 from __future__ import annotations
 
 import pytest
 
-from django_durable import Snooze, control, step, workflow
+from django_durable import step, workflow
 from django_durable.testing import drain, fail_step
 
 pytestmark = pytest.mark.django_db
@@ -12,32 +12,6 @@ pytestmark = pytest.mark.django_db
 
 def warnings(caplog, event):
     return [record.getMessage() for record in caplog.records if getattr(record, "event", "") == event]
-
-
-@step
-def check(snoozes):
-    if snoozes:
-        raise Snooze(60)
-
-
-@workflow(name="replay_warnings.poll")
-def poll(where):
-    if where != "no steps":
-        check(False)
-    if where == "step":
-        check(True)
-    raise Snooze(60)
-
-
-@pytest.mark.parametrize(("where", "expected"), [("body", 1), ("step", 0), ("no steps", 0)])
-def test_a_workflow_that_snoozes_without_making_progress_logs_one_warning(caplog, where, expected):
-    run = poll.enqueue(where)
-    drain()
-    assert not warnings(caplog, "snoozed_after_replay")
-    for _ in range(2):
-        control.set_delay(run, delay=0)
-        drain()
-    assert len(warnings(caplog, "snoozed_after_replay")) == expected
 
 
 @step

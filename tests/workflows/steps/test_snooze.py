@@ -8,6 +8,7 @@ import pytest
 from django.contrib.auth.models import Group
 
 from django_durable import Snooze, Status, arecv, send, step, step_context, workflow
+from django_durable.exceptions import NeedsStep
 from django_durable.testing import drain, shift
 
 pytestmark = pytest.mark.django_db
@@ -122,3 +123,55 @@ def test_an_invalid_snooze_delay_fails_the_run():
     drain()
     assert run.status == Status.ERROR
     assert "the delay of Snooze" in run.record.error
+
+
+@step
+def has_arrived():
+    return False
+
+
+def poll():
+    if not has_arrived():
+        raise Snooze(60)
+
+
+async def apoll():
+    if not await has_arrived.acall():
+        raise Snooze(60)
+
+
+async def poll_in_a_group():
+    async with asyncio.TaskGroup() as group:
+        group.create_task(apoll())
+
+
+@pytest.mark.parametrize(("function", "culprit"), [(poll, poll), (apoll, apoll), (poll_in_a_group, apoll)])
+def test_a_workflow_function_that_snoozes_on_a_recorded_result_is_refused_at_once(function, culprit):
+    run = workflow(name=f"snooze.{function.__name__}")(function).enqueue()
+    drain()
+    line = culprit.__code__.co_firstlineno + 2
+    with pytest.raises(NeedsStep, match=rf"raised Snooze outside a step \(.*test_snooze\.py:{line}\)"):
+        run.result(timeout=0)
+
+
+def test_a_refused_snooze_undoes_nothing():
+    undone = []
+
+    @step
+    def release():
+        undone.append(True)
+
+    @step(undo=release)
+    def reserve():
+        pass
+
+    @workflow(name="snooze.reserves")
+    def reserves():
+        reserve()
+        poll()
+
+    run = reserves.enqueue()
+    drain()
+    assert run.status == Status.DELAYED
+    assert "raised Snooze outside a step" in run.record.error
+    assert not undone
