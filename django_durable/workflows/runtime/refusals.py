@@ -146,14 +146,16 @@ def check_thread() -> None:
     if thread is threading.main_thread() or thread.name.startswith("durable-"):
         return
     # Python doesn't record who started a thread, so look for a workflow function that is waiting for one.
-    frames = compat.get_thread_frames()
-    waiting = {thread_id: caller for thread_id, each in frames.items() if (caller := _find_waiter(each))}
-    if len(waiting) == 1:  # Otherwise this thread may belong to another run.
-        [(thread_id, caller)] = waiting.items()
-        context = sync_bodies.get(thread_id)
-        if caller == CALLER_OF_BODIES and context is not None and not context.run.is_lenient:
-            line = find_project_line(compat.walk_stack(frames[thread_id]))
-            raise refuse(context, AnotherThread(context.run.id, context.run.name, line))
+    suspects = []
+    for thread_id, frame in compat.get_thread_frames().items():
+        if caller := _find_waiter(frame):
+            context = sync_bodies.get(thread_id)
+            if caller != CALLER_OF_BODIES or context is None or context.run.is_lenient:
+                return  # This thread may belong to code that is allowed to start one.
+            suspects.append((context, find_project_line(compat.walk_stack(frame))))
+    errors = [refuse(each, AnotherThread(each.run.id, each.run.name, line)) for each, line in suspects]
+    if errors:
+        raise errors[0]
 
 
 def _find_waiter(innermost: FrameType | None) -> str | None:

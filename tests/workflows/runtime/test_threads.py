@@ -16,6 +16,7 @@ from django_durable.exceptions import AnotherThread, AwaitNeeded
 from django_durable.models import StepOutput
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
+from tests.support.waiting import LONGEST
 
 pytestmark = pytest.mark.django_db
 
@@ -121,6 +122,32 @@ def test_calling_a_step_from_a_thread_that_lacks_the_workflow_context_is_refused
     drain()
     with pytest.raises(AnotherThread, match=r"test_threads\.py:\d+"):
         run.result()
+
+
+@pytest.mark.django_db(transaction=True)
+def test_concurrent_runs_that_call_a_step_from_their_threads_are_all_refused(request):
+    both_have_threads = threading.Barrier(2, timeout=LONGEST)
+
+    def work():
+        both_have_threads.wait()
+        try:
+            double(1)
+        finally:
+            both_have_threads.wait()
+
+    @workflow(name="threads.concurrent")
+    def body():
+        with ThreadPoolExecutor(1) as pool:
+            pool.submit(work).result()
+
+    runs = [body.enqueue(), body.enqueue()]
+    worker = BackgroundWorker(slots=2)
+    worker.start()
+    request.addfinalizer(worker.stop)
+    for run in runs:
+        with pytest.raises(AnotherThread) as refusal:
+            run.result(timeout=LONGEST)
+        assert refusal.value.workflow_id == run.id
 
 
 @pytest.mark.parametrize("call_step", [in_a_pool, in_a_thread])
