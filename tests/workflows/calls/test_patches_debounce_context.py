@@ -7,6 +7,7 @@ from datetime import timezone as fixed
 from uuid import uuid4
 
 import pytest
+from dateutil.tz import gettz
 from django.utils import timezone, translation
 
 from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow
@@ -268,15 +269,11 @@ def test_an_unknown_time_zone_logs_a_warning_and_the_default_is_used(drain, capl
     assert run.id in told.getMessage()
 
 
-def test_a_run_enqueued_under_a_nameless_time_zone_uses_the_default_time_zone(drain):
-    @workflow(name="asks")
-    def asks():
-        return timezone.get_current_timezone_name()
-
-    with timezone.override(Anonymous()):
-        run = asks.enqueue()
-    drain()
-    assert run.result() == timezone.get_default_timezone_name()
+@pytest.mark.parametrize("zone", [Anonymous(), gettz("Europe/Paris")], ids=["custom", "dateutil"])
+def test_an_enqueue_under_a_nameless_time_zone_is_refused(zone):
+    with timezone.override(zone), pytest.raises(InvalidOption, match="Activate it by its name"):
+        echo.enqueue(1)
+    assert not WorkflowStatus.objects.exists()
 
 
 @pytest.mark.parametrize("before", [None, "Asia/Tokyo"])
