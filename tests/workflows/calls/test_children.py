@@ -209,6 +209,29 @@ def test_a_child_inherits_its_parents_deadline_unless_it_overrides_it(drain, obe
     assert [child.deadline for child in found] == [deadline, None, deadline - timedelta(hours=1)]
 
 
+@pytest.mark.parametrize("start", ["delay", "run_at"])
+@pytest.mark.parametrize("how", ["enqueue", "with an id", "enqueue_many"])
+def test_a_child_that_is_due_after_its_parents_deadline_is_refused(drain, obeys, start, how):
+    week = timedelta(days=7)
+    later = obeys.using(**{start: week if start == "delay" else datetime.now(UTC) + week})
+
+    @workflow(name="parent", timeout=3600)
+    def parent(options):
+        child = later.using(**options)
+        if how == "enqueue_many":
+            child.enqueue_many([((), {})])
+        else:
+            child.using(id="reminder" if how == "with an id" else None).enqueue()
+
+    refused = parent.enqueue({})
+    accepted = parent.enqueue({"timeout": None})
+    drain()
+    with pytest.raises(InvalidOption, match=r"inherits its parent's deadline.*using\(timeout=None\)"):
+        refused.result()
+    children = WorkflowStatus.objects.exclude(parent_id=None).values_list("parent_id", "status", "deadline")
+    assert list(children) == [(accepted.id, Status.DELAYED, None)]
+
+
 def test_gather_gives_results_in_order_and_survives_replays(drain, obeys):
     @workflow(name="parent")
     def parent():
