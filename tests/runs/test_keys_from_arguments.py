@@ -54,18 +54,21 @@ def test_the_limit_and_partition_keys_of_a_scheduled_run_are_filled_from_its_arg
     assert fire_schedules() == 1
 
 
-def test_a_key_passed_to_using_is_not_treated_as_a_template(bill):
-    bill.using(limit_key="{account_id}").enqueue(7)
-    assert keys() == [("{account_id}", "eu")]
+@pytest.mark.parametrize("key", ["tag:{sale}", '{"id": 7}', "a{"])
+def test_a_key_passed_to_using_is_not_treated_as_a_template(bill, key):
+    bill.using(limit_key=key).enqueue(7)
+    assert keys() == [(key, "eu")]
 
 
-@pytest.mark.parametrize(
-    ("key", "warns"),
-    [("customer:{account_id}", True), ("account:{account_id}", False), ('{"id": 7}', False), ("a{", False)],
-)
-def test_the_using_method_warns_if_a_limit_key_looks_like_a_template(bill, caplog, key, warns):
-    bill.using(limit_key=key)
-    assert any(key in message for message in caplog.messages) == warns
+@pytest.mark.parametrize("option", ["limit_key", "partition_key"])
+def test_the_using_method_refuses_a_key_with_a_placeholder_for_a_parameter(bill, option):
+    with pytest.raises(InvalidOption, match="Build the key with an f-string"):
+        bill.using(**{option: "customer:{account_id}"})
+
+
+def test_the_using_method_accepts_the_template_of_the_decorator(bill):
+    bill.using(limit_key="account:{account_id}").enqueue(7)
+    assert keys() == [("account:7", "eu")]
 
 
 @pytest.mark.parametrize(
