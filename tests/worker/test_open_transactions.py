@@ -179,6 +179,31 @@ def test_a_step_that_waits_for_a_lock_keeps_what_a_stored_function_has_set(start
             cursor.execute("DROP FUNCTION select_tenant")
 
 
+def test_runs_that_keep_their_sessions_while_they_wait_for_a_lock_free_their_slots(start_worker):
+    @step
+    def query_and_send():
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT count(*) FROM auth_user")
+        send("ledger", 1)
+
+    @workflow(name="open.raw_caller")
+    def caller():
+        query_and_send()
+
+    @workflow(name="open.unrelated")
+    def unrelated():
+        return "done"
+
+    ledger.using(id="ledger").enqueue()
+    drain()
+    with left_open(send, "ledger", 0):
+        runs = [caller.enqueue() for _ in range(SLOTS + 1)]
+        other = unrelated.enqueue()
+        start_worker()
+        assert other.result(timeout=20) == "done"
+    assert [run.result(timeout=20) for run in runs] == [None] * len(runs)
+
+
 def test_runs_blocked_by_an_uncommitted_send_free_their_worker_slots(start_worker):
     runs = [ledger.enqueue() for _ in range(MANY)]
     with left_open(send_many, runs, "hello"):

@@ -26,6 +26,7 @@ from django_durable.core.run import Run
 from django_durable.database import locks, retry, tenants
 from django_durable.database.reuse import (
     IDLE_CHECK_INTERVAL,
+    are_connections_idle,
     close_idle_connections,
     close_spare_connections,
     hand_over_connections,
@@ -276,6 +277,7 @@ class ThreadSlot(locks.Slot):
 
         The run is in                          It waits for a lock    It waits for a task
         a thread                               MAX_BLOCKED            MAX_BLOCKED
+        a thread that has sent raw SQL         MAX_COSTLY             MAX_COSTLY
         a thread that needs its connection     none                   MAX_COSTLY
         a reused process                       one per slot           MAX_COSTLY
         one that needs its connection          none                   MAX_COSTLY
@@ -317,12 +319,16 @@ class ThreadSlot(locks.Slot):
             self._has_left = False
 
     def _prepare_for_lock(self) -> bool:
-        """Return whether the run may leave to wait for a lock. If so, its connections are now closed."""
+        """Return whether the run may leave to wait for a lock. If so, its spare connections are closed."""
         if self._pool.blocked >= locks.MAX_BLOCKED:
             return False
         if self._keeps_process and self._pool.blocked >= self._pool.size:
             return False
-        return close_spare_connections()
+        return close_spare_connections() or (are_connections_idle() and self._pool.blocked < self._max_costly)
+
+    @property
+    def _max_costly(self) -> int:
+        return max(MAX_COSTLY, self._pool.size)
 
     def _prepare_for_task(self) -> bool:
         """Return whether the run should leave to wait for a task, and report it if it should but may not."""
@@ -333,7 +339,7 @@ class ThreadSlot(locks.Slot):
         # It may leave even with a connection: if waiting runs held all slots, their tasks could never start.
         keeps_connection = not call_despite_loop(close_spare_connections)
         is_costly = keeps_connection or self._keeps_process
-        max_waiting = max(MAX_COSTLY, pool.size) if is_costly else locks.MAX_BLOCKED
+        max_waiting = self._max_costly if is_costly else locks.MAX_BLOCKED
         if pool.blocked < max_waiting:
             self._withdraw_refusal()
             return True
