@@ -153,8 +153,8 @@ def check_thread() -> None:
             if caller != CALLER_OF_BODIES or context is None or context.run.is_lenient:
                 return  # This thread may belong to code that is allowed to start one.
             suspects.append((context, find_project_line(compat.walk_stack(frame))))
-    errors = [refuse(each, AnotherThread(each.run.id, each.run.name, line)) for each, line in suspects]
-    if errors:
+    if len({(each.run.name, line) for each, line in suspects}) == 1:  # They are all runs of the same code.
+        errors = [refuse(each, AnotherThread(each.run.id, each.run.name, line)) for each, line in suspects]
         raise errors[0]
 
 

@@ -150,6 +150,29 @@ def test_concurrent_runs_that_call_a_step_from_their_threads_are_all_refused(req
         assert refusal.value.workflow_id == run.id
 
 
+@pytest.mark.django_db(transaction=True)
+def test_a_workflow_that_only_computes_in_a_thread_is_not_refused_for_another_ones_step(request):
+    both_have_threads = threading.Barrier(2, timeout=LONGEST)
+
+    def work(call):
+        both_have_threads.wait()
+        try:
+            return call(2)
+        finally:
+            both_have_threads.wait()
+
+    def in_thread(call):
+        with ThreadPoolExecutor(1) as pool:
+            return pool.submit(work, call).result()
+
+    workflow(name="threads.faulty")(lambda: in_thread(double)).enqueue()
+    correct = workflow(name="threads.correct")(lambda: in_thread(str)).enqueue()
+    worker = BackgroundWorker(slots=2)
+    worker.start()
+    request.addfinalizer(worker.stop)
+    assert correct.result(timeout=LONGEST) == "2"
+
+
 @pytest.mark.parametrize("call_step", [in_a_pool, in_a_thread])
 def test_calling_a_step_from_a_thread_started_by_another_step_is_allowed(call_step):
     @workflow(name=f"threads.step.{call_step.__name__}")
