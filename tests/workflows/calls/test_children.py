@@ -210,26 +210,34 @@ def test_a_child_inherits_its_parents_deadline_unless_it_overrides_it(drain, obe
 
 
 @pytest.mark.parametrize("start", ["delay", "run_at"])
-@pytest.mark.parametrize("how", ["enqueue", "with an id", "enqueue_many"])
-def test_a_child_that_is_due_after_its_parents_deadline_is_refused(drain, obeys, start, how):
-    week = timedelta(days=7)
-    later = obeys.using(**{start: week if start == "delay" else datetime.now(UTC) + week})
+def test_a_child_that_is_due_after_its_parents_timeout_outlasts_it(drain, obeys, start):
+    def start_in(**length):
+        wait = timedelta(**length)
+        return obeys.using(**{start: wait if start == "delay" else datetime.now(UTC) + wait})
 
     @workflow(name="parent", timeout=3600)
-    def parent(options):
-        child = later.using(**options)
-        if how == "enqueue_many":
-            child.enqueue_many([((), {})])
-        else:
-            child.using(id="reminder" if how == "with an id" else None).enqueue()
+    def parent():
+        start_in(minutes=5).enqueue()
+        start_in(days=7).enqueue()
+        start_in(days=7).enqueue_many([((), {})])
 
-    refused = parent.enqueue({})
-    accepted = parent.enqueue({"timeout": None})
+    run = parent.enqueue()
     drain()
-    with pytest.raises(InvalidOption, match=r"inherits its parent's deadline.*using\(timeout=None\)"):
-        refused.result()
-    children = WorkflowStatus.objects.exclude(parent_id=None).values_list("parent_id", "status", "deadline")
-    assert list(children) == [(accepted.id, Status.DELAYED, None)]
+    soon, *later = WorkflowStatus.objects.filter(parent_id=run.id).order_by("parent_step")
+    assert soon.deadline is not None
+    assert [(child.status, child.deadline) for child in later] == [(Status.DELAYED, None)] * 2
+
+
+def test_a_child_that_is_due_after_the_deadline_that_a_caller_has_set_inherits_it(drain, obeys):
+    deadline = datetime.now(UTC) + timedelta(hours=3)
+
+    @workflow(name="parent", timeout=3600)
+    def parent():
+        obeys.using(delay=timedelta(days=7)).enqueue()
+
+    run = parent.using(deadline=deadline).enqueue()
+    drain()
+    assert WorkflowStatus.objects.get(parent_id=run.id).deadline == deadline
 
 
 def test_gather_gives_results_in_order_and_survives_replays(drain, obeys):
