@@ -60,9 +60,9 @@ def test_a_key_passed_to_using_is_not_treated_as_a_template(bill, key):
     assert keys() == [(key, "eu")]
 
 
-@pytest.mark.parametrize("option", ["limit_key", "partition_key"])
+@pytest.mark.parametrize("option", ["limit_key", "partition_key", "id", "deduplication_id"])
 def test_the_using_method_refuses_a_key_with_a_placeholder_for_a_parameter(bill, option):
-    with pytest.raises(InvalidOption, match="Build the key with an f-string"):
+    with pytest.raises(InvalidOption, match="Build it with an f-string"):
         bill.using(**{option: "customer:{account_id}"})
 
 
