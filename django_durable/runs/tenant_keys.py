@@ -6,13 +6,16 @@ import json
 
 from django_durable.core.validators import MAX_BYTES
 from django_durable.database import tenants
-from django_durable.runs.caller_context import capture, read_tenant_schema
+from django_durable.runs.caller_context import capture, omitting_locale, read_tenant_schema
 from django_durable.runs.fingerprints import hash_text
 
 
 def find_tenant() -> str | None:
     """Return the schema in which a run that is enqueued now would execute, or None for the public one."""
-    return read_tenant_schema(json.dumps(capture())) if tenants.is_installed() else None
+    if not tenants.is_installed():
+        return None
+    with omitting_locale():
+        return read_tenant_schema(json.dumps(capture()))
 
 
 def add_tenant(key: str) -> str:
