@@ -9,7 +9,7 @@ from django.core import mail
 from django.db.models import Sum
 from django.test import TestCase, override_settings
 
-from django_durable import Snooze, Status, retrieve
+from django_durable import Snooze, Status, retrieve, sleep
 from django_durable.exceptions import Fail
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, fail_step
@@ -79,7 +79,7 @@ class FulfilTests(TestCase):
 
     def test_cancelling_just_after_shipping_keeps_the_payment(self) -> None:
         with mock.patch("shop.workflows.send_confirmation") as confirmation:
-            confirmation.enqueue.side_effect = Snooze(3600)
+            confirmation.enqueue.side_effect = lambda order_id: sleep(3600)
             order = self.fulfil(quantity=3)
         run = retrieve(order.workflow_id)
         run.cancel()
