@@ -97,11 +97,17 @@ client = Client(SERVER_NAME="localhost")
 client.force_login(User.objects.create_superuser("admin"))
 for card in Order.Card.values:
     client.post(product.get_absolute_url(), {"quantity": 1, "email": "ada@example.com", "card": card})
-client.post("/orders/1/letter/")
 client.post("/admin/shop/product/", {"action": "shop.raise_prices", "_selected_action": [product.pk]})
 workflows.import_catalogue.enqueue(CatalogueImport.objects.create(version=release(), rows_total=600).pk)
 workflows.report.enqueue()
 send(workflows.support.enqueue(1, "It is torn").id, True, "approval refund")
+"""
+
+# The shop resends an email only once the order is complete.
+RESEND_EMAIL = """
+from django.test import Client
+
+Client(SERVER_NAME="localhost").post("/orders/1/letter/")
 """
 
 CHECK_THAT_EVERYTHING_RAN = """
@@ -119,8 +125,9 @@ assert not missing, missing
 @only_if_thorough
 def test_a_worker_has_no_warnings_about_the_code_of_any_workflow(shop: Shop) -> None:
     assert shop.run("migrate")[0] == 0
-    shop.shell(ENQUEUE_EVERYTHING)
-    assert shop.finish_runs() == []
+    for requests in (ENQUEUE_EVERYTHING, RESEND_EMAIL):
+        shop.shell(requests)
+        assert shop.finish_runs() == []
     shop.shell(CHECK_THAT_EVERYTHING_RAN)
 
 
