@@ -574,9 +574,8 @@ def rename(case):
 @operation(covers=["accept", "accept_arguments"], kinds=WORKFLOWS, has_begun=True)
 def accept_arguments(case):
     case.text = "Thank you"
-    run = snooze(case)
+    run = execute_until(case, die)
     case.text = "Thanks"
-    shift(1)
     case.execute()
     return control.accept_arguments(run)[0]
 
