@@ -52,8 +52,8 @@ def test_fingerprint_environment_changes_with_a_variable(monkeypatch):
     assert compat.fingerprint_environment() != before
 
 
-def test_get_thread_frames_gives_access_to_the_stack_of_the_current_thread():
-    assert inspect.currentframe() in compat.walk_stack(compat.get_thread_frames()[threading.get_ident()])
+def test_get_thread_stacks_includes_the_stack_of_the_current_thread():
+    assert inspect.currentframe() in compat.get_thread_stacks()[threading.get_ident()]
 
 
 def test_list_thread_locals_finds_those_with_a_value_on_this_thread():
@@ -78,13 +78,13 @@ def test_list_thread_locals_finds_those_with_a_value_on_this_thread():
 SAMPLE_STACKS = """
 import gc, runpy, sys, threading
 
-get_thread_frames = runpy.run_path(sys.argv[1])["get_thread_frames"]
+get_thread_stacks = runpy.run_path(sys.argv[1])["get_thread_stacks"]
 
 def sample():
     cycle = [threading.local()]
     cycle.append(cycle)
     del cycle
-    get_thread_frames()
+    get_thread_stacks()
 
 for threshold in range(1, 20):
     gc.set_threshold(threshold)
@@ -97,8 +97,42 @@ assert not gc.isenabled()
 """
 
 
-def test_get_thread_frames_does_not_freeze_while_thread_locals_are_collected():
+def test_get_thread_stacks_does_not_freeze_while_thread_locals_are_collected():
     subprocess.run([sys.executable, "-c", SAMPLE_STACKS, compat.__file__], check=True, timeout=60)
+
+
+SAMPLE_A_BUSY_THREAD = """
+import gc, runpy, sys, threading, time
+
+get_thread_stacks = runpy.run_path(sys.argv[1])["get_thread_stacks"]
+
+class Garbage:
+    def __init__(self):
+        self.cycle = self
+
+    def __del__(self):
+        time.sleep(0.0001)  # This lets the other thread return from its frames.
+
+def descend(depth):
+    return descend(depth - 1) if depth else time.sleep(0)
+
+def work():
+    while True:
+        descend(500)
+        time.sleep(0)
+
+threading.Thread(target=work, daemon=True).start()
+for threshold in range(2, 300):
+    gc.collect(0)
+    gc.set_threshold(threshold, 10**6, 10**6)
+    time.sleep(0.0001)
+    Garbage()
+    get_thread_stacks()
+"""
+
+
+def test_get_thread_stacks_does_not_crash_if_a_finalizer_lets_the_sampled_thread_continue():
+    subprocess.run([sys.executable, "-c", SAMPLE_A_BUSY_THREAD, compat.__file__], check=True, timeout=60)
 
 
 def test_get_callback_context_finds_the_running_tasks_context_variables_on_the_stack():

@@ -26,9 +26,10 @@ def log_stacks(*_: object) -> None:
         return
     try:
         names = {thread.ident: thread.name for thread in threading.enumerate()}
-        for ident, frame in compat.get_thread_frames().items():
+        for ident, frames in compat.get_thread_stacks().items():
             name = names.get(ident, str(ident))
-            stack = "".join(traceback.format_stack(frame))
+            lines = traceback.StackSummary.extract((frame, frame.f_lineno) for frame in reversed(frames))
+            stack = "".join(lines.format())
             extra = {"event": "stack", "thread_name": name}
             logger.warning("Process %d, Thread %s:\n%s", os.getpid(), name, stack, extra=extra)
     finally:

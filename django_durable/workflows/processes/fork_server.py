@@ -78,12 +78,12 @@ def is_supported() -> bool:
 
 def list_lost_threads(*, for_workers: bool = False) -> list[str]:
     """Return the names of the threads that a forked task process or worker would lack, but might need."""
-    frames = compat.get_thread_frames()
+    stacks = compat.get_thread_stacks()
     names = []
     for thread in threading.enumerate():
         if thread is threading.current_thread() or thread.name.lower().startswith(FORK_SAFE_THREADS):
             continue
-        stack = list(compat.walk_stack(frames.get(thread.ident or 0)))
+        stack = stacks.get(thread.ident or 0, [])
         functions = {frame.f_code.co_qualname for frame in stack}
         if LOG_LOOP in functions:
             if for_workers:

@@ -147,21 +147,21 @@ def check_thread() -> None:
         return
     # Python doesn't record who started a thread, so look for a workflow function that is waiting for one.
     suspects = []
-    for thread_id, frame in compat.get_thread_frames().items():
-        if caller := _find_waiter(frame):
+    for thread_id, stack in compat.get_thread_stacks().items():
+        if caller := _find_waiter(stack):
             context = sync_bodies.get(thread_id)
             if caller != CALLER_OF_BODIES or context is None or context.run.is_lenient:
                 return  # This thread may belong to code that is allowed to start one.
-            suspects.append((context, find_project_line(compat.walk_stack(frame))))
+            suspects.append((context, find_project_line(stack)))
     if len({(each.run.name, line) for each, line in suspects}) == 1:  # They are all runs of the same code.
         errors = [refuse(each, AnotherThread(each.run.id, each.run.name, line)) for each, line in suspects]
         raise errors[0]
 
 
-def _find_waiter(innermost: FrameType | None) -> str | None:
+def _find_waiter(stack: list[FrameType]) -> str | None:
     """If a call stack shows the project's code waiting for a thread, return our module that has called it."""
     waits = is_project = False
-    for frame in compat.walk_stack(innermost):
+    for frame in stack:
         module = frame.f_globals.get("__name__", "")
         if module.startswith("django_durable."):
             return module if is_project else None
