@@ -25,6 +25,7 @@ ENDED = "SELECT count(completed_at), count(*) FROM durable_workflow_status"
 
 
 def test_each_canvas_runs_its_callback_or_errback_once_despite_database_restarts(server, project):
+    project.write("settings.py", "CELERY_TASK_ACKS_LATE = True")  # Otherwise, an interrupted task fails.
     project.python(SEND)
     worker = project.worker("--slots=4", "--preload", NOTES=str(project.folder))
     for restart in range(1, RESTARTS + 1):
