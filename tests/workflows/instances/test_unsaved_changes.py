@@ -49,6 +49,11 @@ pytestmark = pytest.mark.django_db
             "testapp.Account.name",
         ),
         ("account.balance = F('balance') + 1", "testapp.Account.balance"),
+        (
+            "old = Account.objects.get(pk=account.pk); Account.objects.update(balance=F('balance') + 8); "
+            "account.refresh_from_db(); old.save()",
+            "testapp.Account.balance",
+        ),
     ],
 )
 def test_an_unsaved_change_is_refused_before_the_next_step(execute, statement, told):
