@@ -24,10 +24,11 @@ INPUTS = {"payloads": 2000, "errors": 1000, "graphs": 15, "durations": 1000, "cr
 
 
 @pytest.mark.django_db(transaction=True)
-def test_decoders_handle_fuzzed_input_safely():
-    counts = [f"{reader}={count * size(1, thorough=10)}" for reader, count in INPUTS.items()]
+@pytest.mark.parametrize("reader", INPUTS)
+def test_decoders_handle_fuzzed_input_safely(reader):
+    count = INPUTS[reader] * size(1, thorough=10)
     done = subprocess.run(
-        [sys.executable, "-m", "tests.system.fuzzed_data", *counts],
+        [sys.executable, "-m", "tests.system.fuzzed_data", f"{reader}={count}"],
         cwd=Path(__file__).parents[3],
         env={**os.environ, "DATABASE_URL": database_url()},
         capture_output=True,

@@ -17,6 +17,8 @@ from tests.system.random_programs.workflows import TASKS
 pytestmark = pytest.mark.django_db(transaction=True)
 
 ONCE_FAILED = (1045, 2937)  # seeds
+MANY = sorted({*range(15, size(50, thorough=3100)), *ONCE_FAILED})
+PER_TEST = 300  # programs
 
 
 @pytest.fixture
@@ -43,6 +45,7 @@ def test_a_few_programs_end_as_predicted(trials):
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(1800)
-def test_many_programs_end_as_predicted(trials):
-    check(trials, sorted({*range(15, size(50, thorough=3100)), *ONCE_FAILED}))
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("first", range(0, len(MANY), PER_TEST))
+def test_many_programs_end_as_predicted(trials, first):
+    check(trials, MANY[first : first + PER_TEST])
