@@ -127,8 +127,21 @@ class Oracle:
             return not self.entries["is kept", path]
         return (path in self.cleanup or path in self.undone) and self.event in OUTAGES
 
+    def is_rightly_refused(self):
+        """A retry stops if a cleanup has called the failed step in another asyncio task."""
+        if not any(each.error.endswith("RepeatedCall") for each in self.facts.endings.values()):
+            return False
+        failing = {node["kind"] for node in self.nodes.values() if "fails" in node}
+        return any(
+            node["kind"] in failing and self.entries["takes effect", path]
+            for each in self.cleanup
+            if self.nodes[each]["kind"] in (*CONCURRENT, "wait_for")
+            for node, path in walk(self.nodes[each], each)
+        )
+
     def find_faults(self):
-        yield from self.check_ending()
+        if not self.is_rightly_refused():
+            yield from self.check_ending()
         yield from self.check_order()
         yield from self.check_keys()
         yield from self.check_undos()

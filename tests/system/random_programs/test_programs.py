@@ -16,7 +16,7 @@ from tests.system.random_programs.workflows import TASKS
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
-ONCE_FAILED = (1045, 2937)  # seeds
+ONCE_FAILED = (1045, 2228, 2937, 3061)  # seeds
 MANY = sorted({*range(15, size(50, thorough=3100)), *ONCE_FAILED})
 PER_TEST = 300  # programs
 

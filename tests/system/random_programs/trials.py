@@ -108,8 +108,15 @@ class Trial:
             return False
         else:
             self.world.note("is retried by hand")
+            self.retry_interrupted_tasks()
             self.run.retry()
         return True
+
+    def retry_interrupted_tasks(self):
+        """A parent's retry leaves these alone, so the manual says to name them first."""
+        for task in self.runs.filter(status=Status.ERROR, name__endswith="once_task"):
+            if summary(task.error).type.endswith("TaskInterrupted"):
+                retrieve(task.id).retry()
 
     def cancel_slow_children(self):
         """Cancel the children that the run has timed out on, or was still waiting for."""
