@@ -136,7 +136,11 @@ def test_the_celery_once_library_works_with_on_commit_as_the_system_check_advise
             say("synced")
     """
     shop.write("app/tasks.py", tasks)
-    assert "on_commit" in shop.manage("migrate")
+    migrate = shop.start("-m", "django", "migrate")
+    assert migrate.wait() == 1
+    assert "on_commit" in migrate.output
+    shop.write("settings.py", 'SILENCED_SYSTEM_CHECKS = ["durable.E035"]')
+    shop.manage("migrate")
     shop.python("""
         from django.db import transaction
         from app.tasks import sync
