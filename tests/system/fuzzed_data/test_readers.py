@@ -24,6 +24,7 @@ INPUTS = {"payloads": 2000, "errors": 1000, "graphs": 15, "durations": 1000, "cr
 
 
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.timeout(900)
 @pytest.mark.parametrize("reader", INPUTS)
 def test_decoders_handle_fuzzed_input_safely(reader):
     count = INPUTS[reader] * size(1, thorough=10)
