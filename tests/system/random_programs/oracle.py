@@ -274,6 +274,8 @@ class Oracle:
                     yield Fault("a call gets a wrong result", f"{path} gets {value}")
             elif event == "begins" and path in delivered and not self.may_repeat(path):
                 repeated.append(path)
+            elif self.is_at_most_once:
+                pass  # A task makes no durable calls, so its asyncio tasks keep running, as in a view.
             elif event == "begins" and is_late[path] and path not in self.cleanup:
                 yield Fault("a step begins after its run has failed", path)
         # A sync function gets the result of a step before it learns that a cancel has discarded it.
