@@ -5,7 +5,8 @@ from __future__ import annotations
 from django_durable.claims import in_flight
 
 # The length of the first scan, and how far each lookup continues it.
-WAYS = {"scan": (in_flight.FIRST_SCAN, in_flight.RUNS_PER_LOOKUP), "lookups": (0, 0), "both": (1, 1)}
+# The first scan has to read a run, which tells where the next count can start.
+WAYS = {"scan": (in_flight.FIRST_SCAN, in_flight.RUNS_PER_LOOKUP), "lookups": (1, 0), "both": (1, 1)}
 
 
 def count_by(way: str, set_attribute=setattr) -> None:
