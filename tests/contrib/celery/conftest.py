@@ -58,6 +58,7 @@ def app(_installed, db):
     project.calls.clear()
     project.app.set_current()
     project.app.set_default()
+    assert project.app.backend.expires  # The backend keeps the settings with which it is first used.
     before = deepcopy(dict(project.app.conf.finalize().changes))
     code_loaded.connect(worker.load_project)
     yield project.app
