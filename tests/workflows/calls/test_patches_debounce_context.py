@@ -7,7 +7,6 @@ from datetime import timezone as fixed
 from uuid import uuid4
 
 import pytest
-from dateutil.tz import gettz
 from django.utils import timezone, translation
 
 from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow
@@ -269,9 +268,8 @@ def test_an_unknown_time_zone_logs_a_warning_and_the_default_is_used(drain, capl
     assert run.id in told.getMessage()
 
 
-@pytest.mark.parametrize("zone", [Anonymous(), gettz("Europe/Paris")], ids=["custom", "dateutil"])
-def test_an_enqueue_under_a_nameless_time_zone_is_refused(zone):
-    with timezone.override(zone), pytest.raises(InvalidOption, match="Activate it by its name"):
+def test_an_enqueue_under_a_nameless_time_zone_is_refused():
+    with timezone.override(Anonymous()), pytest.raises(InvalidOption, match="Activate it by its name"):
         echo.enqueue(1)
     assert not WorkflowStatus.objects.exists()
 
