@@ -218,6 +218,18 @@ def check_template(option: str, key: str, parameters: Collection[str], owner: st
             )
 
 
+def check_not_template(option: str, key: str, parameters: Collection[str], owner: str) -> None:
+    """Raise InvalidOption if a key that is used as it is names a parameter, as in "user:{user_id}".
+
+    Other braces are allowed, because the key may be built from data that contains them.
+    """
+    if any(argument in parameters for argument in list_placeholders(key)):
+        raise InvalidOption(
+            f"{option} {key!r} isn't filled in here, so every run of {owner} would share it. "
+            "Build it with an f-string."
+        )
+
+
 def mark_alters_data(owner: type, *names: str) -> None:
     """Set `alters_data` on methods and their async variants, so that Django templates do not call them."""
     for name in names:

@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 from django.utils.functional import SimpleLazyObject
 
-from django_durable import continue_as_new, enqueue_by_name, recv, schedules, send, step, workflow
+from django_durable import Options, continue_as_new, enqueue_by_name, recv, schedules, send, step, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Limit, Turn, WorkflowStatus
 from django_durable.testing import drain
@@ -64,6 +64,23 @@ def test_a_key_passed_to_using_is_not_treated_as_a_template(bill, key):
 def test_the_using_method_refuses_a_key_with_a_placeholder_for_a_parameter(bill, option):
     with pytest.raises(InvalidOption, match="Build it with an f-string"):
         bill.using(**{option: "customer:{account_id}"})
+
+
+@pytest.mark.parametrize("option", ["limit_key", "partition_key", "id", "deduplication_id"])
+def test_an_enqueue_by_name_refuses_a_key_with_a_placeholder_for_a_parameter(bill, option):
+    with pytest.raises(InvalidOption, match="Build it with an f-string"):
+        enqueue_by_name(bill.name, 7, options=Options(**{option: "customer:{account_id}"}))
+    assert keys() == []
+
+
+def test_a_debounce_key_with_a_placeholder_for_a_parameter_is_refused(bill):
+    with pytest.raises(InvalidOption, match=r"debounce key 'account:\{account_id\}' isn't filled in"):
+        bill.debounce("account:{account_id}", period=60)
+
+
+def test_a_debounce_key_may_contain_other_braces(bill):
+    first, second = (bill.debounce('{"id": 7}', period=60).enqueue(7) for _ in range(2))
+    assert first == second
 
 
 def test_the_using_method_accepts_the_template_of_the_decorator(bill):

@@ -56,6 +56,14 @@ def test_a_call_by_name_is_a_duplicate_of_an_equal_call(jobs):
     assert enqueue_by_name(jobs.index.module_path, ["a"], options=own_key).record.priority == 5
 
 
+def test_an_id_with_a_placeholder_for_a_parameter_is_refused(jobs):
+    with pytest.raises(InvalidOption, match="Build it with an f-string"):
+        jobs.bill.using(id="bill-{region}")
+    with pytest.raises(InvalidOption, match="Build it with an f-string"):
+        enqueue_by_name(jobs.bill.module_path, 7, options=Options(id="bill-{region}"))
+    assert jobs.bill.using(id="bill-{sale}").enqueue(7).id == "bill-{sale}"
+
+
 @pytest.mark.parametrize("unique", [True, "{region}", "fixed"])
 def test_a_copy_with_other_arguments_is_a_duplicate_of_the_calls_with_those(jobs, admin_client, unique):
     bill = jobs.bill.using(unique=unique, limit_key="region:{region}")
