@@ -14,8 +14,10 @@ from django_durable import (
     control,
     gather,
     recv,
+    retrieve,
     send,
     set_event,
+    sleep,
     step,
     wait_first,
     workflow,
@@ -32,6 +34,7 @@ from django_durable.exceptions import (
     WorkflowNotFound,
 )
 from django_durable.models import Queue, StepOutput, WorkflowStatus
+from django_durable.testing import advance
 from tests.support.worker_jobs import claim_ready, execute_claimed
 
 pytestmark = pytest.mark.django_db
@@ -226,6 +229,25 @@ def test_a_child_that_is_due_after_its_parents_timeout_outlasts_it(drain, obeys,
     soon, *later = WorkflowStatus.objects.filter(parent_id=run.id).order_by("parent_step")
     assert soon.deadline is not None
     assert [(child.status, child.deadline) for child in later] == [(Status.DELAYED, None)] * 2
+
+
+def test_a_child_that_outlasts_its_parents_timeout_can_be_resumed_and_forked(drain):
+    @workflow(name="child")
+    def child():
+        sleep(timedelta(hours=2))
+
+    @workflow(name="parent", timeout=3600)
+    def parent():
+        return child.using(delay=timedelta(days=1)).enqueue().id
+
+    run = parent.enqueue()
+    drain()
+    late = retrieve(run.result())
+    late.cancel()
+    copy = late.fork()
+    late.resume()
+    advance(timedelta(days=2))
+    assert (late.status, copy.status) == (Status.SUCCEEDED, Status.SUCCEEDED)
 
 
 def test_a_child_that_is_due_after_the_deadline_that_a_caller_has_set_inherits_it(drain, obeys):

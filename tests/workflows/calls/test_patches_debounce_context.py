@@ -274,6 +274,20 @@ def test_an_enqueue_under_a_nameless_time_zone_is_refused():
     assert not WorkflowStatus.objects.exists()
 
 
+def test_a_fork_under_a_nameless_time_zone_keeps_the_zone_of_its_original(drain):
+    @workflow(name="asks")
+    def asks():
+        return timezone.get_current_timezone_name()
+
+    with timezone.override("Asia/Tokyo"):
+        run = asks.enqueue()
+    drain()
+    with timezone.override(Anonymous()):
+        copy = run.fork()
+    drain()
+    assert copy.result() == "Asia/Tokyo"
+
+
 @pytest.mark.parametrize("before", [None, "Asia/Tokyo"])
 def test_a_language_or_time_zone_activated_in_a_run_does_not_leak_to_later_runs_or_the_caller(drain, before):
     @step

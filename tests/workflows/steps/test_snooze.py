@@ -7,9 +7,9 @@ import asyncio
 import pytest
 from django.contrib.auth.models import Group
 
-from django_durable import Snooze, Status, arecv, send, step, step_context, workflow
+from django_durable import Snooze, Status, arecv, control, send, sleep, step, step_context, workflow
 from django_durable.exceptions import NeedsStep
-from django_durable.testing import drain, shift
+from django_durable.testing import advance, drain, shift
 
 pytestmark = pytest.mark.django_db
 
@@ -152,6 +152,34 @@ def test_a_workflow_function_that_snoozes_on_a_recorded_result_is_refused_at_onc
     line = culprit.__code__.co_firstlineno + 2
     with pytest.raises(NeedsStep, match=rf"raised Snooze outside a step \(.*test_snooze\.py:{line}\)"):
         run.result(timeout=0)
+
+
+def test_a_run_whose_snooze_was_refused_can_be_retried_after_the_repair():
+    checks = []
+    is_repaired = False
+
+    @step
+    def check():
+        checks.append(True)
+
+    @workflow(name="snooze.repaired", max_attempts=3)
+    def waits():
+        check()
+        if not is_repaired:
+            raise Snooze(60)
+        sleep(60)
+
+    run = waits.enqueue()
+    advance(3600)
+    copy = run.fork(from_step=2)
+    advance(3600)
+    assert (run.status, copy.status) == (Status.FAILED, Status.FAILED)
+
+    is_repaired = True
+    assert control.replay(run.id).stopped_at == "call 2, durable.sleep"
+    run.retry()
+    advance(3600)
+    assert (run.status, len(checks)) == (Status.SUCCEEDED, 1)
 
 
 def test_a_refused_snooze_undoes_nothing():
