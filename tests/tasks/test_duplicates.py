@@ -56,6 +56,11 @@ def test_a_call_by_name_is_a_duplicate_of_an_equal_call(jobs):
     assert enqueue_by_name(jobs.index.module_path, ["a"], options=own_key).record.priority == 5
 
 
+def test_unique_refuses_the_name_of_a_parameter_without_braces(jobs):
+    with pytest.raises(contract.InvalidTask, match=r'Write unique="\{region\}"'):
+        jobs.bill.using(unique="region")
+
+
 def test_an_id_with_a_placeholder_for_a_parameter_is_refused(jobs):
     with pytest.raises(InvalidOption, match="Build it with an f-string"):
         jobs.bill.using(id="bill-{region}")
