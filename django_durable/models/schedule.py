@@ -54,6 +54,11 @@ class Schedule(Settable):
         editable=False,
         db_comment="Of a task: its decorator's options when the row was written",
     )
+    templates = models.JSONField(
+        null=True,
+        editable=False,
+        db_comment="Of a task: the options of using() from which its keys were derived",
+    )
     catch_up = models.TextField(_("catch up"), choices=CatchUp.choices, default=CatchUp.LATEST)
     jitter = models.DurationField(_("jitter"), null=True, blank=True)
     paused_at = models.DateTimeField(null=True, blank=True, editable=False)

@@ -33,6 +33,29 @@ def test_only_the_options_of_using_outlast_a_deploy_and_new_arguments(deploy):
     assert start() == ("mail", 9, 2, None)
 
 
+@pytest.mark.parametrize("declared", [{}, {"limit_key": "account:{customer}", "unique": "all"}])
+@pytest.mark.parametrize(
+    "unique", [{"unique": True}, {"unique": "{customer}"}, {"unique": True, "on_duplicate": "follow"}]
+)
+@pytest.mark.parametrize("by_name", [False, True])
+def test_the_templates_of_using_follow_new_arguments(deploy, declared, unique, by_name):
+    bill = deploy(**declared).using(limit_key="customer:{customer}", partition_key="shop", **unique)
+    schedules.set("bill", bill, every=60, args=[6])
+    for customer in (7, 8):
+        schedules.set("bill", bill.module_path if by_name else None, args=[customer])
+    run = schedules.run_now("bill")
+    assert (run.record.limit_key, run.record.partition_key) == ("customer:8", "shop")
+    assert [bill.enqueue(customer).id == run.id for customer in (6, 7, 8)] == [False, False, True]
+
+
+def test_a_schedule_that_is_set_again_without_using_loses_its_templates(deploy):
+    bill = deploy()
+    schedules.set("bill", bill.using(limit_key="customer:{customer}"), every=60, args=[7])
+    schedules.set("bill", bill)
+    schedules.set("bill", args=[8])
+    assert start()[-1] is None
+
+
 def test_a_schedule_can_turn_options_off(deploy):
     bill = deploy(unique=True, ordered=True, limit_key="books")
     schedules.set("bill", bill.using(unique=False, ordered=False), every=60, args=[7])
