@@ -8,9 +8,10 @@
 from __future__ import annotations
 
 import pytest
+from django.contrib.admin.utils import quote
 
-from django_durable import schedules
-from django_durable.models import Schedule
+from django_durable import schedule, schedules
+from django_durable.models import Schedule, WorkflowStatus
 from django_durable.testing import drain
 from tests.support.billing import deploy  # noqa: F401
 from tests.testapp.models import Customer, Order
@@ -46,6 +47,26 @@ def test_the_templates_of_using_follow_new_arguments(deploy, declared, unique, b
     run = schedules.run_now("bill")
     assert (run.record.limit_key, run.record.partition_key) == ("customer:8", "shop")
     assert [bill.enqueue(customer).id == run.id for customer in (6, 7, 8)] == [False, False, True]
+
+
+@pytest.mark.parametrize("is_declared", [False, True])
+@pytest.mark.parametrize("unique", [True, "{customer}"])
+def test_a_copy_of_a_scheduled_run_gets_the_keys_of_its_own_arguments(
+    deploy, admin_client, unique, is_declared
+):
+    bill = deploy().using(limit_key="customer:{customer}", unique=unique)
+    if is_declared:
+        schedule(every=60, args=[7], name="bill")(bill)
+    else:
+        schedules.set("bill", bill, every=60, args=[7])
+    original = schedules.run_now("bill")
+    drain()
+    admin_client.post(
+        f"/admin/durable/workflowstatus/{quote(original.id)}/again/", {"arguments": '{"args": [8]}'}
+    )
+    copy = WorkflowStatus.objects.active().get()
+    assert copy.limit_key == "customer:8"
+    assert [bill.enqueue(customer).id == copy.pk for customer in (7, 8)] == [False, True]
 
 
 def test_a_schedule_that_is_set_again_without_using_loses_its_templates(deploy):
