@@ -206,6 +206,8 @@ def test_a_busy_worker_loses_none_of_the_tasks_that_it_has_claimed_ahead(shop, s
 
     names = [str(number) for number in range(1000)]
     shop.write("settings.py", f"CELERY_WORKER_POOL = {pool!r}")
+    # A worker claims ahead in proportion to its speed, which would be too few runs on a busy machine.
+    shop.write("app/tasks.py", "from django_durable.worker.pool import slots\nslots.BATCH = 1.0")
     shop.send("charge", *names)
     worker = shop.worker(f"--slots={SLOTS}")
     worker.until(lambda: count_claimed() > 3 * SLOTS)

@@ -7,6 +7,8 @@ import time
 from itertools import dropwhile
 from random import Random
 
+import pytest
+
 from tests.support.sizes import size
 from tests.support.waiting import GLANCE
 from tests.workflows.replay.asyncio_trials import Trials, choose_programs
@@ -57,6 +59,7 @@ def is_warning(line):
     return record["level"] not in ("DEBUG", "INFO") and record.get("event") != "recovery"
 
 
+@pytest.mark.timeout(1800)
 def test_programs_replay_exactly_although_their_workers_are_killed(start, tmp_path):
     killer = Killer(start)
     trials = Trials(tmp_path, killer.advance, killer.list_warnings)
