@@ -19,7 +19,8 @@ SCRIPTS = {
 }
 LIBRARY = {"fuzz_colours.py": "import enum\nclass Colour(enum.Enum):\n    RED = 1\n"}
 UNLOADED = ["fuzz_script", "fuzz_tool", "fuzz_tool.__main__", "fuzz_tool.types", "fuzz_colours", "this"]
-MAY_LOAD = ("fuzz_colours", "encodings.", "tzdata.", "cronsim.")
+# Since Python 3.15, `traceback` imports `_colorize` on first use.
+MAY_LOAD = ("fuzz_colours", "encodings.", "tzdata.", "cronsim.", "_colorize")
 
 FORBIDDEN = ("os.", "subprocess.", "socket.", "shutil.", "ctypes.", "tempfile.", "pty.", "webbrowser.")
 HARMLESS = {"os.listdir"}  # the import system looks for modules
