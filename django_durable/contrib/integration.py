@@ -30,6 +30,7 @@ from django_durable.database.tenants import bind_request_tenants
 from django_durable.discovery import task_modules
 from django_durable.inspection.arguments import HIDDEN, redact_arguments
 from django_durable.payloads.errors import summary
+from django_durable.payloads.lazy_instances import seal_here
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.registry import Isolation

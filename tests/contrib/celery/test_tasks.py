@@ -26,7 +26,7 @@ from kombu import Exchange, Queue
 from kombu.exceptions import ContentDisallowed
 
 from django_durable import control, retrieve, step, workflow
-from django_durable.exceptions import NeedsWorkflow, StepTimeout
+from django_durable.exceptions import NeedsStep, NeedsWorkflow, StepTimeout
 from django_durable.instrumentation import subscribe
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.runs import caller_context
@@ -91,7 +91,11 @@ def test_a_queue_is_recreated_after_another_process_deletes_it(is_from_workflow,
     def send(number):
         echo.apply_async([number], queue="mail")
 
-    call = workflow(send).enqueue if is_from_workflow else send
+    @workflow
+    def sends(number):
+        step(send)(number)
+
+    call = sends.enqueue if is_from_workflow else send
     for number in (1, 2):
         call(number)
         drain()
@@ -460,11 +464,27 @@ def test_workflows_and_celery_tasks_enqueue_each_other(app):
     @workflow
     def first():
         send()
-        bridge.delay("from a body")
 
     run = first.enqueue()
     drain()
-    assert (run.status, sorted(calls)) == ("SUCCESS", ["from a body", "from a step"])
+    assert (run.status, calls) == ("SUCCESS", ["from a step"])
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+@pytest.mark.parametrize("options", [{}, {"countdown": 60}, {"task_id": "reminder"}])
+def test_a_workflow_function_that_sends_a_task_is_refused_at_once(options, is_async):
+    def onboard():
+        echo.apply_async([1], **options)
+
+    async def aonboard():
+        onboard()
+
+    run = workflow(aonboard if is_async else onboard).enqueue()
+    drain()
+    line = onboard.__code__.co_firstlineno + 1
+    with pytest.raises(NeedsStep, match=rf"sent a Celery task outside a step \(.*test_tasks\.py:{line}\)"):
+        run.result(timeout=0)
+    assert not control.list_workflows(name=echo.name)
 
 
 @pytest.mark.django_db(transaction=True)

@@ -144,7 +144,7 @@ def enqueue_in_workflow(case, enqueue):
     return case.find_unfinished()
 
 
-@operation()
+@operation(kinds=OWN)
 def enqueue_from_workflow(case):
     return enqueue_in_workflow(case, lambda job: job.enqueue(PLACE))
 

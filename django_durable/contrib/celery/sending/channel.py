@@ -70,6 +70,9 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         self._declared: set[Any] = set()  # the app's queues whose bindings this channel has made
 
     def basic_publish(self, message: dict[str, Any], exchange: str, routing_key: str, **_: Any) -> None:
+        # In a workflow function, each replay would build a different message.
+        if "task" in message["headers"] and (seal := integration.seal_here.get()) is not None:
+            seal.check("sent a Celery task")
         publish = integration.bind_request_tenants(self._publish)
         _call_from_anywhere(publish, message, exchange, routing_key)
 
