@@ -18,7 +18,7 @@ from django.db import DataError, Error, OperationalError, connection, transactio
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from django_durable import control, health, retrieve, uuid4, workflow
+from django_durable import control, health, retrieve, step, uuid4, workflow
 from django_durable.core.retry import Backoff
 from django_durable.exceptions import StepProcessDied, StepTimeout
 from django_durable.testing import advance, crash_at, drain, fail_step, shift
@@ -26,6 +26,7 @@ from tests.contrib.celery.project import Hooked, add, calls, echo, fail, total
 from tests.stages import usually_only
 from tests.support.commands import command
 from tests.support.crashes import die
+from tests.support.lenient_runs import make_lenient
 
 commits = pytest.mark.django_db(transaction=True)
 DEATH, TIMEOUT = StepProcessDied("attempt", -9), StepTimeout("attempt", 1)
@@ -463,18 +464,25 @@ def test_an_interrupted_task_is_repeated_only_by_a_manual_retry(task, options, d
     assert calls == ["charge", "refund", "charge", "ship"]
 
 
-def test_an_interrupted_task_is_not_repeated_by_a_retry_of_its_parent(task):
+@pytest.mark.parametrize("is_child_of_old_run", [False, True])
+def test_an_interrupted_task_is_not_repeated_by_a_retry_of_its_workflow(task, is_child_of_old_run):
     @task()
     def charge():
         calls.append("charge")
         if len(calls) == 1:
             die()
 
+    @step
+    def send():
+        return charge.delay().id
+
     @workflow(name="checkout", max_attempts=3)
     def checkout():
-        retrieve(charge.apply_async(task_id=str(uuid4())).id).result()
+        retrieve(charge.apply_async(task_id=str(uuid4())).id if is_child_of_old_run else send()).result()
 
     run = checkout.enqueue()
+    if is_child_of_old_run:
+        make_lenient(run)
     advance(3600)
     assert (run.status, run.record.attempt, calls) == ("ERROR", 3, ["charge"])
     run.retry()
