@@ -324,7 +324,11 @@ class Model:
         elif not has_just_ended or (run.status == PARKED and self.may_quarantine):
             return
         elif run.status == "CANCELLED":
-            if not (run.is_overdue or any(run.id.startswith(each) for each in self.cancelled)):
+            # The id of a descendant extends its ancestor's, unless a task has enqueued it.
+            cancelled = tuple(self.cancelled)
+            if not (
+                run.is_overdue or run.id.startswith(cancelled) or (run.parent or "").startswith(cancelled)
+            ):
                 yield f"{run.id} is cancelled for no reason"
         elif run.status != "ERROR" or not run.error.endswith(tuple(self._expected_errors(run))):
             yield f"{run.id} ended as {run.status} with {run.error}"
