@@ -25,9 +25,10 @@ NEW_SERVER = (
 _numbers = count()
 
 
-def choose_dumps(oldest: str) -> list[object]:
-    """Return the dumps from this release on as parameters. Those in between are left to THOROUGH=1."""
-    dumps = DUMPS[DUMPS.index(Path(__file__).with_name(f"stored-{oldest}.sql")) :]
+def choose_dumps(oldest: str, newest: str | None = None) -> list[object]:
+    """Return the dumps from `oldest` to `newest` as parameters. Those in between are left to THOROUGH=1."""
+    releases = [dump.stem.removeprefix("stored-") for dump in DUMPS]
+    dumps = DUMPS[releases.index(oldest) : releases.index(newest or releases[-1]) + 1]
     ends = dumps[0], dumps[-1]
     return [
         pytest.param(dump, id=dump.stem, marks=[] if dump in ends else only_if_thorough) for dump in dumps

@@ -1,7 +1,7 @@
 """Make a dump of runs in every status, of schedules and of tasks, in the tables of a release.
 
 In a worktree of the release, with this folder copied into its tests, and with the oldest PostgreSQL at hand:
-DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.11.0.sql
+DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.12.0.sql
 """
 
 from __future__ import annotations
@@ -80,7 +80,6 @@ def fill() -> None:
         drain()
         send("branches", 1, "a")
         drain()
-    fill_tasks()
     control.fork("nothing", from_step=9, new_id="forked")
     w.keeps.using(id="cancelled").enqueue(1).cancel("not needed")
     w.keeps.debounce("key", period=CENTURY).enqueue(1)
@@ -108,19 +107,6 @@ def fill_schedules() -> None:
         call_command("run_queues", "--burst", "-v0")
 
 
-def fill_tasks() -> None:
-    """A task that has ended, one that waits between its steps, and one that has not begun."""
-    from django_durable import send
-    from django_durable.testing import drain, freeze
-    from tests.releases.stored_schedules import confirm
-
-    send(confirm.enqueue("ended").id, "yes")
-    confirm.enqueue("waiting")
-    with freeze():
-        drain()
-    confirm.using(priority=3).enqueue("ready")
-
-
 def fill_features() -> None:
     """Follow-ups, turns, limits and batches, in a queue of their own so that no other run is executed."""
     from django_durable import retrieve, send
@@ -138,7 +124,7 @@ def fill_features() -> None:
             drain(f.QUEUE)
 
     Queue.objects.set(f.QUEUE)
-    f.OUT_OF_ORDER.update({"refund undo failed", "poll snoozed", "export retrying"})
+    f.OUT_OF_ORDER.update({"refund undo failed", "poll snoozed"})
     for order in ("undone", "undo failed"):
         in_shop(f.buy, id=order).enqueue(order, fails=True)
     for order in ("undo pending", "bought", "cancelled later"):
@@ -170,11 +156,8 @@ def fill_features() -> None:
 
     send(in_shop(f.compare, id="async").enqueue(), 1, "a")
     in_shop(f.watch, id="snoozed").enqueue()
-    f.export.enqueue("retrying")
-    f.export.enqueue("waiting")
     execute()
 
-    f.export.enqueue("waiting")
     follow.using(id="follower").enqueue("second")
     replace.using(id="replacement").enqueue("new")
     retrieve("undo pending").cancel()
@@ -485,45 +468,58 @@ def fill_errors() -> None:
         drain(QUEUE)
 
 
-def fill_waiting_tasks() -> None:
-    """A task that sleeps after a step, and two that wait for a paused task, which one has given an id."""
+def fill_rules() -> None:
+    """Waiting runs that use the clock, send a mail or change a list, and children with inherited timeouts.
+
+    One more run has stopped at changed arguments.
+    """
+    from unittest.mock import patch
+
     from django.test import override_settings
 
-    from django_durable import control, retrieve
+    from django_durable import retrieve, send
     from django_durable.models import Queue
     from django_durable.testing import drain, freeze
-    from tests.releases import stored_waiting_tasks as t
-    from tests.releases.stored_schedules import TASKS
-
-    Queue.objects.set(t.QUEUE)
-    with override_settings(TASKS=TASKS, DURABLE=t.DURABLE), freeze():
-        control.pause_workflows(t.render.run_name)
-        results = [
-            t.welcome.using(id="task asleep").enqueue("Eve"),
-            t.publish.using(id="task with part").enqueue("home"),
-            t.publish.using(id="task with named part").enqueue("help", "named part"),
-        ]
-        drain(t.QUEUE)
-    assert [retrieve(result.id).status for result in results] == ["WAITING"] * 3
-
-
-def fill_reads() -> None:
-    """Waiting runs whose functions read a field of their argument, assign one, and query."""
-    from django_durable.models import Queue
-    from django_durable.testing import drain, freeze
-    from tests.releases import stored_reads as r
-    from tests.testapp.models import Owner
+    from tests.releases import stored_rules as r
 
     Queue.objects.set(r.QUEUE)
-    r.create_rows()
+    sale = r.sell.using(queue=r.QUEUE, id="changed arguments").enqueue("Ann")
     runs = [
-        r.top_up.using(queue=r.QUEUE, id="reads a field").enqueue(Owner.objects.get(pk=1)),
-        r.rename.using(queue=r.QUEUE, id="assigns a field").enqueue(Owner.objects.get(pk=2), "Bob"),
-        r.survey.using(queue=r.QUEUE, id="queries").enqueue(),
+        r.clock_in.using(queue=r.QUEUE, id="reads the clock").enqueue(),
+        r.sign_up.using(queue=r.QUEUE, id="sends a mail").enqueue("bea@example.com"),
+        r.fill_basket.using(queue=r.QUEUE, id="changed list").enqueue(),
     ]
-    with freeze():
+    for name, waits in ("waiting parent", True), ("ended parent", False):
+        r.delegate.using(queue=r.QUEUE, id=name, timeout=CENTURY / 2).enqueue(name, waits=waits)
+        runs.append(f"heir of {name}")
+    with override_settings(EMAIL_BACKEND="django.core.mail.backends.dummy.EmailBackend"), freeze():
+        with patch.object(r, "PRICE", 10):
+            drain(r.QUEUE)
+        send(sale, None)
         drain(r.QUEUE)
-    assert [run.status for run in runs] == ["WAITING"] * 3
+    assert (sale.status, "ArgumentsChanged" in sale.record.error) == ("DELAYED", True)
+    assert [retrieve(run).status for run in runs] == ["WAITING"] * 5
+
+
+def fill_backport() -> None:
+    """Runs that hold the classes of `django.tasks`, and one that waits in nested `wait_for()` calls."""
+    from django.test import override_settings
+
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases import stored_backport as b
+    from tests.releases.stored_schedules import TASKS
+
+    Queue.objects.set(b.QUEUE)
+    with override_settings(TASKS=TASKS, DURABLE=b.DURABLE), freeze():
+        runs = [
+            b.audit.using(queue=b.QUEUE, id="audit").enqueue(),
+            b.negotiate.using(queue=b.QUEUE, id="nested wait_for").enqueue(CENTURY.total_seconds() / 2),
+        ]
+        b.reject.using(id="rejected").enqueue()
+        drain(b.QUEUE)
+        b.describe.using(id="described").enqueue(b.TaskResultStatus.FAILED)
+    assert [run.status for run in runs] == ["WAITING"] * 2
 
 
 def interrupt(run: Any) -> None:
@@ -551,7 +547,8 @@ def strip_folders(text: str) -> str:
     """Make the paths in tracebacks relative."""
     import django
 
-    for folder in f"{Path(django.__file__).parents[1]}/", f"{Path.cwd()}/":
+    for path in Path(django.__file__).parents[1], Path(os.__file__).parent, Path.cwd():
+        folder = f"{path}/"
         text = text.replace(folder, "").replace(folder.encode().hex(), "")  # bytea is dumped in hex
     return text
 
@@ -629,8 +626,8 @@ def main(argument: str) -> None:
     fill_kept_calls()
     fill_errors()
     fill_task_options()
-    fill_waiting_tasks()
-    fill_reads()
+    fill_rules()
+    fill_backport()
     subprocess.run([sys.executable, "-m", "tests.releases.tenant_project", "begin"], check=True)
     subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "begin"], check=True)
     Path(argument).write_text(dump())

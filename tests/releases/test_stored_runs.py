@@ -35,6 +35,7 @@ from django_durable.schedules.declare import declared
 from django_durable.testing import drain, shift
 from tests.releases import (
     stored_asyncio,
+    stored_backport,
     stored_children,
     stored_encrypted,
     stored_erasure,
@@ -46,6 +47,7 @@ from tests.releases import (
     stored_repeats,
     stored_retries,
     stored_rows,
+    stored_rules,
     stored_tasks,
     stored_waiting_tasks,
     stored_workers,
@@ -85,7 +87,11 @@ since_0_7 = pytest.mark.parametrize("migrated", choose_dumps("0.7.0"), indirect=
 since_0_8 = pytest.mark.parametrize("migrated", choose_dumps("0.8.0"), indirect=True)
 since_0_9 = pytest.mark.parametrize("migrated", choose_dumps("0.9.0"), indirect=True)
 since_0_10 = pytest.mark.parametrize("migrated", choose_dumps("0.10.0"), indirect=True)
-since_0_11 = pytest.mark.parametrize("migrated", choose_dumps("0.11.0"), indirect=True)
+since_0_12 = pytest.mark.parametrize("migrated", choose_dumps("0.12.0"), indirect=True)
+# Release 0.12.0 refuses tasks that have steps or waits, and workflow functions that use rows.
+from_0_2_to_0_11 = pytest.mark.parametrize("migrated", choose_dumps("0.2.0", "0.11.0"), indirect=True)
+from_0_3_to_0_11 = pytest.mark.parametrize("migrated", choose_dumps("0.3.0", "0.11.0"), indirect=True)
+only_0_11 = pytest.mark.parametrize("migrated", choose_dumps("0.11.0", "0.11.0"), indirect=True)
 
 
 @pytest.fixture(scope="module", params=choose_dumps("0.1.0"))
@@ -194,7 +200,7 @@ def test_a_worker_fires_a_stored_schedule_again_and_repeats_no_occurrence():
     assert control.list_workflows(schedule="paused") == control.list_workflows(schedule="yearly") == []
 
 
-@since_0_2
+@from_0_2_to_0_11
 def test_stored_tasks_keep_their_results_and_unfinished_ones_continue():
     found = [confirm.get_result(row.id) for row in control.list_workflows(name=confirm.module_path)]
     results = {result.args[0]: result for result in found}
@@ -223,7 +229,7 @@ def redeclare_as_workflow(task, **options):
     workflow(name=task.module_path, **options)(task.func)
 
 
-@since_0_2
+@from_0_2_to_0_11
 def test_queued_and_waiting_tasks_continue_after_they_are_redeclared_as_workflows():
     runs = {row.status: retrieve(row.id) for row in control.list_workflows(name=confirm.module_path)}
     redeclare_as_workflow(confirm)
@@ -268,7 +274,8 @@ def test_the_history_of_each_unfinished_run_matches_its_code(settings):
     other_projects = ("celery", "celery-payments", "tenants")
     # A task's enqueues of tasks aren't recorded, so a dry run can't get past one.
     unrecorded = stored_waiting_tasks.publish.run_name
-    runs = [row.id for row in rows if row.queue not in other_projects and row.name != unrecorded]
+    runs = {row.id for row in rows if row.queue not in other_projects and row.name != unrecorded}
+    runs -= {"changed arguments"}  # This one had stopped before the upgrade.
     assert {run: divergence for run in runs if (divergence := control.replay(run).divergence)} == {}
 
 
@@ -355,7 +362,7 @@ def test_a_stored_async_run_and_a_stored_snoozed_step_finish_after_the_upgrade(e
     assert sorted(about(effects, "first", "a", "b", "snoozed")) == ["poll snoozed", "quote b"]
 
 
-@since_0_3
+@from_0_3_to_0_11
 def test_tasks_keep_their_retries_and_failure_handlers_and_queued_duplicates_after_an_upgrade(effects):
     rows = control.list_workflows(name=features.export.module_path, newest_first=False)
     retrying, waiting, follower = (features.export.get_result(row.id) for row in rows)
@@ -370,7 +377,7 @@ def test_tasks_keep_their_retries_and_failure_handlers_and_queued_duplicates_aft
     assert about(effects, "waiting")[:2] == ["close waiting", "export waiting"]
 
 
-@since_0_3
+@from_0_3_to_0_11
 def test_a_stored_task_that_had_not_reached_its_wait_is_held_until_it_is_a_workflow(effects):
     rows = control.list_workflows(name=features.export.module_path, newest_first=False)
     retrying, waiting, _ = (retrieve(row.id) for row in rows)
@@ -857,9 +864,14 @@ def test_a_stored_error_keeps_its_masked_request(effects, execute):
             retrieve(id).result(timeout=0)
         request = raised.value.request
         assert (request.url, request.headers["Partner-Key"]) == (stored_errors.URL, "********~masked~")
-        if id == "masked error":  # The other error has been stored again, and now without its body.
-            assert request.body == "user=ann&password=********~masked~"
     assert effects == []
+
+
+@pytest.mark.parametrize("migrated", choose_dumps("0.10.0", "0.11.0"), indirect=True)
+def test_an_error_from_before_0_12_keeps_the_masked_body_of_its_request():
+    with pytest.raises(requests.ConnectionError) as raised:
+        retrieve("masked error").result(timeout=0)
+    assert raised.value.request.body == "user=ann&password=********~masked~"
 
 
 @pytest.mark.parametrize(
@@ -875,7 +887,7 @@ def test_a_stored_error_keeps_what_was_stored_of_its_long_list(stored):
     assert raised.value.args == ("bad rows", list(range(stored)))
 
 
-@since_0_11
+@only_0_11
 def test_a_stored_task_that_has_slept_does_not_repeat_its_step(effects, execute, settings):
     settings.DURABLE = stored_waiting_tasks.DURABLE
     run = retrieve("task asleep")
@@ -885,7 +897,7 @@ def test_a_stored_task_that_has_slept_does_not_repeat_its_step(effects, execute,
     assert (run.result_now, about(effects, "Eve")) == (["welcome Eve", "remind Eve"], ["remind Eve"])
 
 
-@since_0_11
+@only_0_11
 def test_stored_tasks_that_wait_for_their_parts_finish(effects, execute, settings):
     settings.DURABLE = stored_waiting_tasks.DURABLE
     assert statuses("task with part", "task with named part") == ["WAITING", "WAITING"]
@@ -897,7 +909,7 @@ def test_stored_tasks_that_wait_for_their_parts_finish(effects, execute, setting
     assert effects.count("publish home") == 1
 
 
-@since_0_11
+@only_0_11
 def test_stored_tasks_that_sleep_or_wait_for_parts_finish_as_workflows(effects, execute, settings):
     settings.DURABLE = stored_waiting_tasks.DURABLE
     redeclare_as_workflow(stored_waiting_tasks.welcome)
@@ -911,7 +923,7 @@ def test_stored_tasks_that_sleep_or_wait_for_parts_finish_as_workflows(effects, 
     assert effects.count("publish home") == 1
 
 
-@since_0_11
+@only_0_11
 def test_a_stored_run_that_reads_its_argument_sees_what_its_step_has_saved(effects, execute):
     send("reads a field", None)
     execute(stored_reads.QUEUE)
@@ -919,7 +931,7 @@ def test_a_stored_run_that_reads_its_argument_sees_what_its_step_has_saved(effec
     assert Owner.objects.get(pk=1).balance == 5
 
 
-@since_0_11
+@only_0_11
 def test_a_stored_run_that_has_assigned_a_field_waits_until_a_step_does_that(effects, execute):
     run = retrieve("assigns a field")
     send(run, None)
@@ -948,9 +960,84 @@ def test_a_stored_run_that_has_assigned_a_field_waits_until_a_step_does_that(eff
     assert (run.status, Owner.objects.get(pk=2).name, effects) == ("SUCCESS", "Bob", [])
 
 
-@since_0_11
+@only_0_11
 def test_a_stored_run_that_loops_over_a_query_handles_each_row_once(effects, execute):
     for _ in range(2):
         send("queries", None)
     execute(stored_reads.QUEUE)
     assert (retrieve("queries").result_now, effects) == (["survey Ada", "survey Cy"], ["survey Cy"])
+
+
+@since_0_12
+@pytest.mark.parametrize("repair", ["accept", "roll back"])
+def test_a_run_that_had_stopped_at_changed_arguments_waits_for_its_repair(
+    effects, execute, monkeypatch, repair
+):
+    run = retrieve("changed arguments")
+    shift(HOUR)
+    execute(stored_rules.QUEUE)
+    assert (run.status, effects) == ("DELAYED", [])
+    assert "ArgumentsChanged" in run.record.error
+
+    if repair == "accept":
+        control.accept_arguments(run)
+    else:
+        monkeypatch.setattr(stored_rules, "PRICE", 10)
+    shift(HOUR)
+    execute(stored_rules.QUEUE)
+    assert (run.result_now, effects) == (["charge Ann 10", "ship Ann"], ["ship Ann"])
+
+
+@since_0_12
+@pytest.mark.parametrize(
+    ("id", "steps"),
+    [
+        ("reads the clock", ["stamp arrival", "stamp departure"]),
+        ("sends a mail", ["open bea@example.com", "activate bea@example.com"]),
+        ("changed list", ["add tea", "add rice"]),
+    ],
+)
+def test_a_stored_run_finishes_under_the_rules_with_which_it_began(effects, execute, id, steps):
+    send(id, None)
+    execute(stored_rules.QUEUE)
+    assert (retrieve(id).result_now, effects) == (steps, steps[1:])
+
+
+@since_0_12
+def test_stored_children_that_have_inherited_a_timeout_finish_in_time(effects, execute):
+    for parent in ("waiting parent", "ended parent"):
+        send(f"heir of {parent}", None)
+    execute(stored_rules.QUEUE)
+    assert retrieve("waiting parent").result_now == "end waiting parent"
+    assert retrieve("heir of ended parent").result_now == "end ended parent"
+
+
+@since_0_12
+def test_stored_children_that_have_inherited_a_timeout_end_with_it(execute):
+    shift(CENTURY / 2 + DAY)
+    execute(stored_rules.QUEUE)
+    assert statuses("waiting parent", "heir of waiting parent", "heir of ended parent") == ["CANCELLED"] * 3
+
+
+@since_0_12
+def test_the_stored_classes_of_the_backport_are_read_as_those_of_django(effects, execute, settings):
+    settings.DURABLE = stored_backport.DURABLE
+    send("audit", None)
+    execute(stored_backport.QUEUE)
+    status, outcome = retrieve("audit").result_now
+    assert (status is stored_backport.TaskResultStatus.SUCCESSFUL, outcome, effects) == (
+        True,
+        "note missing",
+        [],
+    )
+    assert stored_backport.describe.get_result("described").return_value is True
+    (error,) = stored_backport.reject.get_result("rejected").errors
+    assert error.exception_class is stored_backport.InvalidTask
+
+
+@since_0_12
+def test_a_run_for_whose_wait_for_python_3_11_has_started_tasks_finishes(effects, execute):
+    send("nested wait_for", "yes")
+    execute(stored_backport.QUEUE)
+    assert retrieve("nested wait_for").result_now == [["make offer", "yes"], "close deal"]
+    assert effects == ["close deal"]
