@@ -1,7 +1,5 @@
 """The app configuration, which connects the parts of the package when Django starts."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

@@ -12,13 +12,11 @@ interrupted tasks, the filter `was_interrupted=True` is enough.
 The async variants have names that begin with `a`, such as `acancel()`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import AbstractContextManager
 from datetime import datetime, timedelta
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_priority
@@ -52,7 +50,6 @@ from django_durable.workflows.replay.records import at_once
 from django_durable.workflows.runtime.context import check_outside_workflow
 from django_durable.workflows.runtime.driver import perform, twin
 
-T = TypeVar("T")
 Runs = AnyRun | Iterable[AnyRun]
 
 
@@ -319,12 +316,12 @@ def use_database(alias: str) -> AbstractContextManager[None]:
     return routing.DatabaseScope(alias, pinned=True)
 
 
-def _read_run(call: str, read: Callable[[str, str], T], given: AnyRun) -> T:
+def _read_run[T](call: str, read: Callable[[str, str], T], given: AnyRun) -> T:
     run = Handle(given)
     return _read(call, lambda _: read(run.id, run.using))
 
 
-def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
+def _read[T](call: str, read: Callable[[str], T], alias: str | None = None) -> T:
     """Call `read` with a database alias and return its result. `call` names the public function in errors.
 
     Raise InsideWorkflow in a workflow function, because a replay could read different data.

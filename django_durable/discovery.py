@@ -5,8 +5,6 @@ fail, are imported when needed, so that they can't stop the project from startin
 may be importable only after the URLconf.
 """
 
-from __future__ import annotations
-
 import logging
 import sys
 from collections.abc import Iterable, Iterator

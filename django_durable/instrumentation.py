@@ -4,8 +4,6 @@ This module also carries the Sentry scope and the OpenTelemetry trace along when
 thread or process. Both libraries are optional, and are used only if the project has imported them.
 """
 
-from __future__ import annotations
-
 import logging
 import sys
 import time
@@ -14,6 +12,9 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import cache
 from typing import Any
+
+lazy from opentelemetry import context, propagate
+lazy from opentelemetry.propagate import inject
 
 FLUSH_TIMEOUT = 2  # seconds
 
@@ -107,8 +108,6 @@ def capture_trace() -> dict[str, str]:
     """Return the current OpenTelemetry context as headers, for `continue_trace()` in another process."""
     carrier: dict[str, str] = {}
     if "opentelemetry.trace" in sys.modules:
-        from opentelemetry.propagate import inject
-
         inject(carrier)
     return carrier
 
@@ -116,8 +115,6 @@ def capture_trace() -> dict[str, str]:
 def continue_trace(carrier: dict[str, str]) -> None:
     """Continue another process's OpenTelemetry trace, given the headers from its `capture_trace()`."""
     if carrier:
-        from opentelemetry import context, propagate
-
         context.attach(propagate.extract(carrier))
 
 

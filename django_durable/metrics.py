@@ -1,7 +1,5 @@
 """Prometheus metrics for all queues, read from the database, and for the runs of this process."""
 
-from __future__ import annotations
-
 import logging
 import os
 from collections.abc import Callable, Collection, Iterator

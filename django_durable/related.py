@@ -3,10 +3,8 @@
 A project's models import this module before this package's models are loaded, so it imports them lazily.
 """
 
-from __future__ import annotations
-
 from inspect import getattr_static
-from typing import TYPE_CHECKING, Any, Literal, Self, overload
+from typing import Any, Literal, Self, overload
 from weakref import WeakKeyDictionary, WeakSet
 
 from django.db import connections, models
@@ -26,9 +24,12 @@ from django_durable.payloads.row_keys import (
     list_prefixes,
 )
 from django_durable.workflows.runtime.context import workflow_id
-
-if TYPE_CHECKING:
-    from django_durable.models.workflow import WorkflowQuerySet
+lazy from django_durable.inspection.filters import Filters, build_filters, build_queryset
+lazy from django_durable.inspection.querysets import RowRuns
+lazy from django_durable.models.about import HasRowKey
+lazy from django_durable.models.workflow import WorkflowQuerySet
+lazy from django_durable.runs.caller_context import build_tenant_filter
+lazy from django_durable.runs.deleted_rows import cancel_runs_about
 
 # The keys of the rows that each delete() is about to remove, by the atomic block that Django opens for it.
 # Each key maps to whether its model has Runs(on_delete="cancel"). A parent model may not have it.
@@ -93,10 +94,6 @@ class Runs:
             bound = Runs(on_delete=self.on_delete)
             bound.model = owner
             return bound
-        from django_durable.inspection.filters import Filters, build_queryset
-        from django_durable.inspection.querysets import RowRuns
-        from django_durable.runs.caller_context import build_tenant_filter
-
         runs = build_queryset(Filters(about=instance), routing.current()).filter(build_tenant_filter())
         return RowRuns(runs.model, runs.query, runs.db).order_by("-created_at", "-id")
 
@@ -109,10 +106,6 @@ class Runs:
 
             troubled = Order.objects.filter(Order.runs.exists(status="failed"))
         """
-        from django_durable.inspection.filters import build_filters, build_queryset
-        from django_durable.models.about import HasRowKey
-        from django_durable.runs.caller_context import build_tenant_filter
-
         runs = build_queryset(build_filters(None, filters), routing.current()).filter(build_tenant_filter())
         keys = [
             OuterRowKey(model, index)
@@ -152,8 +145,6 @@ def _collect_key(sender: type[models.Model], instance: models.Model, using: str,
 
 def _cancel_runs(using: str, **kwargs: Any) -> None:
     """Cancel the runs that are linked to deleted model instances. This is a post_delete receiver."""
-    from django_durable.runs.deleted_rows import cancel_runs_about
-
     # Django sends every pre_delete signal first, so the first call handles a whole bulk or cascading delete.
     deleted = _deleting.pop(compat.get_atomic_block(connections[using]), {})
     cancelling = set(expand_row_keys(key for key, cancels in deleted.items() if cancels))

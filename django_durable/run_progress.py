@@ -1,7 +1,5 @@
 """Reports a run's progress to the project's pages, without its arguments or result."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, dataclass
 from typing import Any
 

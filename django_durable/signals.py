@@ -1,7 +1,5 @@
 """Signals that other apps can connect to."""
 
-from __future__ import annotations
-
 from django.dispatch import Signal
 
 from django_durable.core.run import Run as Run  # the sender of `transition` for a claim

@@ -1,7 +1,5 @@
 """Supports django-tenants by executing each run in the schema of the tenant that enqueued it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

@@ -10,8 +10,6 @@ these apply. `durable.left_by` says what ended an execution early if it was not 
 DURABLE["REDACT"].
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 from typing import Any

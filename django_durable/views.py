@@ -1,7 +1,5 @@
 """Views for the project's URLconf: a run's progress, a health check and Prometheus metrics."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import AsyncIterator, Callable
@@ -24,6 +22,8 @@ from django.http import (
     StreamingHttpResponse,
 )
 from django.views.generic import View
+lazy from prometheus_client import CollectorRegistry
+lazy from prometheus_client.exposition import choose_encoder
 
 from django_durable import health
 from django_durable.database import tenants
@@ -182,9 +182,6 @@ class MetricsView(GuardedView):
     def get(self, request: HttpRequest) -> HttpResponse:
         if not self.may_see(request):
             raise PermissionDenied("Metrics require the token or the permission to view queues.")
-        from prometheus_client import CollectorRegistry
-        from prometheus_client.exposition import choose_encoder
-
         from django_durable.metrics import Fleet
 
         registry = CollectorRegistry(auto_describe=False)

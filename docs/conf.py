@@ -1,7 +1,5 @@
 """How Sphinx builds these pages; a warning fails the build."""
 
-from __future__ import annotations
-
 import re
 from pkgutil import resolve_name
 

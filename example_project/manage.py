@@ -1,8 +1,6 @@
 #!/usr/bin/env python
 """Django's command-line utility for the example shop. Start with `manage.py demo`."""
 
-from __future__ import annotations
-
 import os
 import sys
 

@@ -1,7 +1,5 @@
 """Shared fixtures and pytest hooks."""
 
-from __future__ import annotations
-
 import gc
 import os
 import signal

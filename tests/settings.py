@@ -1,7 +1,5 @@
 """Minimal Django settings for the tests and their subprocesses."""
 
-from __future__ import annotations
-
 import os
 
 import environ

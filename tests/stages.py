@@ -4,8 +4,6 @@ The slow stage runs with `--slow`, or when its files or folders are named. Repet
 integrations also need THOROUGH=1. If one of those finds a fault, move it back to the usual run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The system checks report invalid or risky configurations."""
 
-from __future__ import annotations
-
 import sys
 from datetime import timedelta
 

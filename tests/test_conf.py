@@ -1,7 +1,5 @@
 """The DURABLE setting is validated, cached, and reloaded when it changes."""
 
-from __future__ import annotations
-
 from dataclasses import FrozenInstanceError, fields
 from datetime import timedelta
 

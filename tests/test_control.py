@@ -1,7 +1,5 @@
 """Forking, rewinding, deleting, delaying and editing runs, from inside and outside workflows."""
 
-from __future__ import annotations
-
 import time
 from contextlib import suppress
 from datetime import UTC, date, datetime, timedelta

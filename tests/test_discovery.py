@@ -1,7 +1,5 @@
 """The workflows and tasks modules of the apps are imported without stopping the project from starting."""
 
-from __future__ import annotations
-
 import sys
 import traceback
 

@@ -1,7 +1,5 @@
 """The Prometheus metrics for all queues and for a single process."""
 
-from __future__ import annotations
-
 import re
 import socket
 from datetime import UTC, datetime, timedelta

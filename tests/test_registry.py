@@ -1,7 +1,5 @@
 """The registry maps each name and alias to exactly one workflow."""
 
-from __future__ import annotations
-
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """`RunLogHandler` stores what a job logs, without ever delaying or failing it."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import io

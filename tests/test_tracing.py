@@ -1,7 +1,5 @@
 """One OpenTelemetry trace covers the request, the enqueue and each step."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

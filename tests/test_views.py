@@ -1,7 +1,5 @@
 """The progress, health and metrics views, and who may see their data."""
 
-from __future__ import annotations
-
 import json
 from datetime import timedelta
 from functools import partial

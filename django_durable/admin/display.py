@@ -1,14 +1,12 @@
 """Formats times, statuses, links and the reasons why runs are waiting, for the admin pages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import cache, lru_cache, wraps
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote as percent_encode
 from urllib.parse import quote_plus
 
@@ -37,9 +35,8 @@ from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.registry import workflows
 from django_durable.runs.reasons.causes import PAUSES, Cause, Reason, format_time, get_label
 from django_durable.runs.stats import Tally
-
-if TYPE_CHECKING:
-    from django_durable.runs.refusals import RunFacts
+lazy from django_durable.runs.reasons.waiting import reasons_in_brief
+lazy from django_durable.runs.refusals import RunFacts
 
 NOTHING = "-"  # the admin's placeholder for an empty value
 
@@ -390,7 +387,5 @@ def _list_links(reason: Reason, links: Links) -> Iterator[tuple[str, str]]:
 
 def explain(runs: Sequence[WorkflowStatus], using: str) -> dict[str, Sequence[Reason]]:
     """Map the id of each run to the reasons why it is waiting."""
-    from django_durable.runs.reasons.waiting import reasons_in_brief
-
     found = reasons_in_brief([run.pk for run in runs if run.status not in FINAL], using)
     return {run.pk: found.get(run.pk, ()) for run in runs}

@@ -4,8 +4,6 @@ Such a page may have been open for hours while others changed the row. So each f
 has shown, and saves only those that its user has changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any, ClassVar
 

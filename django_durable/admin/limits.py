@@ -1,7 +1,5 @@
 """The admin for limit keys: their concurrency and rate limits, and holds, which pause a key for a time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from types import SimpleNamespace

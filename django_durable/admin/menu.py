@@ -1,7 +1,5 @@
 """Adds a link to the overview page to the admin's menu."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from django.apps.registry import Apps

@@ -1,7 +1,5 @@
 """The page that pauses and resumes workflows and tasks by name."""
 
-from __future__ import annotations
-
 from django.contrib import messages
 from django.contrib.admin import AdminSite
 from django.http import HttpRequest, HttpResponse
@@ -37,7 +35,7 @@ def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
             # Unpin the database, because the runs of that name may be in any of them.
             with routing.DatabaseScope(routing.current(), pinned=False):
                 has_changed = (control.unpause_workflows if is_resume else control.pause_workflows)(name)
-        except (InvalidIdentifier, UnknownWorkflow):
+        except InvalidIdentifier, UnknownWorkflow:
             messages.error(request, _describe_unknown(name))
         else:
             if has_changed:

@@ -1,7 +1,5 @@
 """The admin for queues."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 
@@ -23,6 +21,9 @@ from django_durable.planner.limits import COUNTS, PERIODS
 from django_durable.registry import workflows
 from django_durable.runs.reasons.causes import AbleWorkers, format_rate
 from django_durable.runs.stats import Tally, queues_at_work
+lazy from django_durable.admin.pauses import pauses_view
+lazy from django_durable.control import pause, unpause
+lazy from django_durable.runs.reasons.waiting import count_stranded_runs, why_queue_waits
 
 PARTITION_LIMITS = [name for name in COUNTS if name.startswith("partition_")]
 QUEUE_LIMITS = [name for name in COUNTS if name not in PARTITION_LIMITS]
@@ -60,21 +61,15 @@ class QueueAdmin(DeclarableAdmin):
         return [self.build_route("pauses", "pauses/", self._pauses_view), *super().get_urls()]
 
     def _pauses_view(self, request: HttpRequest) -> HttpResponse:
-        from django_durable.admin.pauses import pauses_view
-
         return pauses_view(request, self.admin_site)
 
     @admin.action(description=gettext_lazy("Pause selected queues"), permissions=["button"])
     def pause(self, request: HttpRequest, rows: Iterable[Queue]) -> None:
-        from django_durable.control import pause
-
         done, unchanged = _("Queue '%(name)s' is paused."), _("Queue '%(name)s' was already paused.")
         self.change_rows(request, rows, pause, gettext_noop("paused"), done, unchanged)
 
     @admin.action(description=gettext_lazy("Resume selected queues"), permissions=["button"])
     def unpause(self, request: HttpRequest, rows: Iterable[Queue]) -> None:
-        from django_durable.control import unpause
-
         done, unchanged = _("Queue '%(name)s' is no longer paused."), _("Queue '%(name)s' was not paused.")
         self.change_rows(request, rows, unpause, gettext_noop("resumed"), done, unchanged)
 
@@ -132,8 +127,6 @@ class QueueAdmin(DeclarableAdmin):
 
     def _describe_runs(self, queue: Queue) -> dict[str, Any]:
         """Return the template context for the queue's load, and for why its first run does not start."""
-        from django_durable.runs.reasons.waiting import count_stranded_runs, why_queue_waits
-
         return {
             "numbers": [
                 (_("Backlog"), self.queued(queue)),

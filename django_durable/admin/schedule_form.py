@@ -1,7 +1,5 @@
 """The admin's form for a schedule, which saves through `schedules.set()`."""
 
-from __future__ import annotations
-
 import json
 from datetime import timedelta
 from typing import Any
@@ -19,6 +17,7 @@ from django_durable.exceptions import DurableError
 from django_durable.inspection.payloads import check_edited
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
+lazy from django_durable.schedules.firing import schedulable_names
 
 ARGUMENTS = ("positional", "arguments")
 
@@ -78,8 +77,6 @@ class ScheduleForm(EditForm):
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        from django_durable.schedules.firing import schedulable_names
-
         super().__init__(*args, **kwargs)
         row = self.instance
         fields: dict[str, Any] = self.fields

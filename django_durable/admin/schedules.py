@@ -1,7 +1,5 @@
 """The admin for schedules. It shows when they run, and what keeps them from running."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 from typing import Any
@@ -29,6 +27,8 @@ from django_durable.models.pause import list_paused_names, read_pauses
 from django_durable.models.schedule import Schedule
 from django_durable.runs.reasons.causes import AbleWorkers
 from django_durable.runs.stats import select_last_outcome, select_last_start
+lazy from django_durable.health.survey import OVERDUE
+lazy from django_durable.schedules.management import is_in_code
 
 TIMES = [("cron", "interval"), "zone", "catch_up", "jitter"]
 FOUND = ["state", "when", "coming", "last_fired", "last_run"]
@@ -76,8 +76,6 @@ class ScheduleAdmin(EditableAdmin):
 
     def _find_obstacles(self, rows: list[Any]) -> None:
         """Set `obstacle` on each schedule to a badge that says why its next run wouldn't start, or None."""
-        from django_durable.health.survey import OVERDUE
-
         workers, paused_names = AbleWorkers(self.using), list_paused_names(read_pauses(self.using))
         paused_queues = Queue.objects.using(self.using).exclude(paused_at=None).in_bulk()
         for row in rows:
@@ -109,8 +107,6 @@ class ScheduleAdmin(EditableAdmin):
         return not (obj and self.find_reason_to_keep(obj)) and super().has_delete_permission(request, obj)
 
     def find_reason_to_keep(self, row: Schedule) -> str:
-        from django_durable.schedules.management import is_in_code
-
         return str(DECLARED) if row.code_owned and is_in_code(row) else ""
 
     def get_fieldsets(self, request: HttpRequest, obj: Schedule | None = None) -> Any:
@@ -153,8 +149,6 @@ class ScheduleAdmin(EditableAdmin):
 
     @admin.display(description=gettext_lazy("state"))
     def state(self, row: Any) -> SafeString:
-        from django_durable.schedules.management import is_in_code
-
         if row.problem:
             return format_html("{} {}", chip(_("Cannot run"), "bad"), row.problem)
         if not is_in_code(row):
@@ -201,8 +195,6 @@ class ScheduleAdmin(EditableAdmin):
 
 
 def _will_fire(row: Schedule) -> bool:
-    from django_durable.schedules.management import is_in_code
-
     return row.paused_at is None and row.problem is None and is_in_code(row)
 
 

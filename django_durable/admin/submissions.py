@@ -5,8 +5,6 @@ submission is recorded in the same transaction as its effect. A concurrent repea
 outcome, and a crash leaves neither behind.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Callable

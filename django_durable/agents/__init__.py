@@ -4,16 +4,14 @@ This package requires the `pydantic-ai` extra. Without it, the package appears e
 every module.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 from importlib.util import find_spec
 from pkgutil import resolve_name
 from typing import TYPE_CHECKING, NoReturn
 
-OLDEST_VERSION = (2, 82)  # of pydantic-ai, as in the extra
-TESTED_VERSION = (2, 85)  # the newest one that .ci/run tests
+OLDEST_VERSION = (2, 86)  # of pydantic-ai, as in the extra
+TESTED_VERSION = (2, 86)  # the newest one that .ci/run tests
 # The private names that this package uses. An override of a renamed method would silently have no effect.
 PRIVATE_NAMES = (
     "pydantic_ai._run_context:get_current_run_context",
@@ -22,7 +20,6 @@ PRIVATE_NAMES = (
     "pydantic_ai.durable_exec:BaseDurabilityCapability._replay_stable_token",
     "pydantic_ai.durable_exec:BaseDurabilityCapability._rolls_up_child_workflow_usage",
     "pydantic_ai.durable_exec:DurabilityEngineSpec._records_unit_failures",
-    "pydantic_ai.durable_exec:DurabilityEngineSpec._suspends_by_ending_run",
     "pydantic_ai.durable_exec._toolset:_ToolReturn.usage_delta",
 )
 

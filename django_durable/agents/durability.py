@@ -1,7 +1,5 @@
 """The capability that makes a pydantic-ai agent durable."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from typing import Any, ClassVar
@@ -71,8 +69,8 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         cancellation_error_types=(DeadlinePassed,),
         nondeterminism_error_types=(UnexpectedStep,),
         replays_orchestrator_code=True,
+        keeps_tasks_across_waits=False,
         _records_unit_failures=True,
-        _suspends_by_ending_run=True,
     )
 
     def __init__(

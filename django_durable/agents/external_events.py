@@ -3,8 +3,6 @@
 The agent gives that system a token. Calling `answer()` with the token sends the reply to the agent's run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Writes an agent's events to a stream of its run, so that a page can show them live."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterable, Awaitable, Callable
 from typing import Any

@@ -3,15 +3,12 @@
 pydantic-ai calls them on anyio's threads, which would otherwise use the public schema.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from concurrent.futures import Executor, Future
 from contextlib import asynccontextmanager
 from contextvars import Context
 from dataclasses import dataclass
-from typing import ParamSpec, TypeVar
 
 from anyio import to_thread
 from pydantic_ai import Agent
@@ -20,9 +17,6 @@ from pydantic_ai._utils import _thread_executor
 from django_durable.database import tenants
 from django_durable.workflows.runtime.context import enclosing_workflow, function_here
 from django_durable.workflows.runtime.threads import track_call
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 _tasks: set[asyncio.Task[None]] = set()  # The loop keeps only weak references to its tasks.
 
@@ -49,7 +43,7 @@ class TenantExecutor(Executor):
     executor: Executor
     active: tenants.Tenants
 
-    def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
+    def submit[**P, R](self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         return track_call(self.executor.submit(tenants.bind_to(function, self.active), *args, **kwargs))
 
 
@@ -59,7 +53,7 @@ class AnyioExecutor(Executor):
     The loop's default executor has far fewer threads, and a tool couldn't use `anyio.from_thread` there.
     """
 
-    def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
+    def submit[**P, R](self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         future: Future[R] = Future()
 
         def call() -> None:

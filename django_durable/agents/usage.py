@@ -4,8 +4,6 @@ The totals are saved in the run's attributes every ten seconds, and when an agen
 A rate limit applies across all workers, and is looked up by the provider's name (`model.system`).
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import time
@@ -26,6 +24,7 @@ from django_durable.database.retry import retry_on_outage
 from django_durable.workflows.replay.numbering import Numbering
 from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, step_context
 from django_durable.workflows.runtime.threads import in_thread
+lazy from django_durable.workflows.steps.limits import await_in_place
 
 PAUSE = 10.0  # seconds between writes while an agent is running
 COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
@@ -133,9 +132,6 @@ class ProviderLimit(AbstractConcurrencyLimiter):
     provider: str
 
     async def acquire(self, source: str) -> None:
-        # This import needs the models, which may not be loaded yet when this module is imported.
-        from django_durable.workflows.steps.limits import await_in_place
-
         unlimited = _unlimited.setdefault(asyncio.get_running_loop(), {})
         await await_in_place(self.provider, 1, step_context().name, unlimited)
 

@@ -5,13 +5,11 @@ claim that starts at the front has to read them all. See "Cursors" and "Paused w
 when a queue gets cursors.
 """
 
-from __future__ import annotations
-
 import logging
 import random
 import time
 from collections.abc import Callable, Iterable, Sequence
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from django.db import Error, connections
 
@@ -62,8 +60,6 @@ COMMIT_MARGIN = 1.0
 DEFAULT_RANK = '[{"rank": 0}]'
 LASTING_ERRORS = frozenset({ErrorKind.BAD_STATEMENT, ErrorKind.BAD_VALUE})
 
-C = TypeVar("C")  # the cursors of one queue
-T = TypeVar("T")
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -80,7 +76,7 @@ class Snapshot(NamedTuple):
         return cls(int(xmax), tuple(int(xid) for xid in running.split(",") if xid))
 
 
-class CursorSwitch(Generic[C]):
+class CursorSwitch[C]:
     """Decides for each queue whether reads start at its front or at a saved position (a cursor)."""
 
     def __init__(self, using: str) -> None:
@@ -117,7 +113,7 @@ class CursorSwitch(Generic[C]):
         is_auto = settings().cursors == "auto" and any(map(self.is_allowed_for, queues))
         return [("select_vacuum_lag", {"many": MANY_DEAD_ROWS})] if is_auto else []
 
-    def with_fallback(self, queues: Sequence[str], read: Callable[[], T]) -> T:
+    def with_fallback[T](self, queues: Sequence[str], read: Callable[[], T]) -> T:
         """Return the result of `read()`, retrying it without cursors if the server rejects their SQL."""
         try:
             return read()

@@ -1,7 +1,5 @@
 """Identifies a worker in its claims, and decides which runs it may start."""
 
-from __future__ import annotations
-
 import os
 import random
 from dataclasses import dataclass

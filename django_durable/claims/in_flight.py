@@ -8,8 +8,6 @@ A run keeps its number and its group while it sleeps and wakes, so neither way c
 the groups that it hasn't come across to be idle, which can only make it read further.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections import Counter

@@ -25,8 +25,6 @@ starts at the lowest number that may still be in use, and so skips the dead inde
 # bounds are discarded after an error and on a new connection. They are also discarded if a poll finds that
 # the sequence has gone backward.
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Sequence, Set
 

@@ -7,8 +7,6 @@ A step's retry also obeys the rates of its run. For those of a queue or a partit
 place of the limit key.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence

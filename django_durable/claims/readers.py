@@ -4,8 +4,6 @@
 *group*: the runs of one partition, or those without a partition that share a limit key.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import groupby
 from operator import attrgetter, itemgetter

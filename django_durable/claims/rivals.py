@@ -5,8 +5,6 @@ itself forever. To prevent that, a claim reserves capacity for waiting runs in o
 Reservations only delay runs, so they can't cause a limit to be exceeded.
 """
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Collection, Sequence, Set

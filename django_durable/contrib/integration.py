@@ -4,8 +4,6 @@
 # mypy: implicit-reexport
 # ruff: noqa: F401
 
-from __future__ import annotations
-
 from django_durable.compat import call_despite_loop, get_running_loop
 from django_durable.conf import settings
 from django_durable.core import formats

@@ -1,7 +1,5 @@
 """The interface for inspecting runs that execute the tasks of another library, such as Celery."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from inspect import Parameter

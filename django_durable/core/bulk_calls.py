@@ -1,15 +1,10 @@
 """Checks the calls that `enqueue_many()` receives, and says in an error which of them is invalid."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
-from typing import Any, TypeVar
+from typing import Any
 
 from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.exceptions.messages import quoted
-
-T = TypeVar("T")
-R = TypeVar("R")
 
 Calls = Iterable[tuple[tuple[Any, ...], dict[str, Any]]]
 
@@ -21,7 +16,7 @@ def parse_calls(calls: Calls) -> list[tuple[tuple[Any, ...], dict[str, Any]]]:
         try:
             args, kwargs = call
             parsed.append((tuple(args), dict(kwargs)))
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise InvalidOption(
                 f"enqueue_many() expected a pair of args and kwargs, such as ((1,), {{}}), for call "
                 f"{number}, got {quoted(call)}"
@@ -29,7 +24,7 @@ def parse_calls(calls: Calls) -> list[tuple[tuple[Any, ...], dict[str, Any]]]:
     return parsed
 
 
-def map_calls(function: Callable[[T], R], calls: Iterable[T]) -> list[R]:
+def map_calls[T, R](function: Callable[[T], R], calls: Iterable[T]) -> list[R]:
     """Return the result of `function` for each call. If it raises, add the call's position to the error."""
     results: list[R] = []
     for call in calls:

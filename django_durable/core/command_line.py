@@ -1,7 +1,5 @@
 """Finds the command line with which this process can be started again."""
 
-from __future__ import annotations
-
 import os
 import sys
 

@@ -7,8 +7,6 @@ Clock changes, such as those for daylight saving time, are handled as follows:
 * If the hour field is `*`, the schedule follows elapsed time, so it fires during both repeated hours.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from copy import copy
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Reads cron expressions as people write them, and rewrites them in the syntax that cronsim accepts."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Makes `breakpoint()` log a warning instead of starting pdb in a process that has no standard input."""
 
-from __future__ import annotations
-
 import logging
 import os
 import sys

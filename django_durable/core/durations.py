@@ -1,7 +1,5 @@
 """Parses and formats durations such as `90s`, `1h30m` and "2 hours"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Reads and formats time zones, dates and points in time, such as `2027-03-01 09:30 CET` and `2h ago`."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import UTC, date, datetime, time, timedelta, tzinfo

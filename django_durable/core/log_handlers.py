@@ -1,7 +1,5 @@
 """Copes with the project's log handlers, which may fail or block on any of a worker's threads."""
 
-from __future__ import annotations
-
 import logging
 import sys
 import threading

@@ -2,8 +2,6 @@
 
 # ruff: noqa: RUF009 - _option() returns a field()
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Container, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Lets an app in `contrib/` make `run_queues` behave like the prefork worker of another task queue."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

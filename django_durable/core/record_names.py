@@ -3,8 +3,6 @@
 They are stored in the histories of runs, and some appear in SQL, so they must never change.
 """
 
-from __future__ import annotations
-
 ENQUEUE = "durable.enqueue"
 ENQUEUE_MANY = "durable.enqueue_many"
 ENQUEUE_TASK = "durable.enqueue_task"

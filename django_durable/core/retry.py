@@ -1,7 +1,5 @@
 """Decides whether a failed attempt is retried, and after what delay."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable
 from dataclasses import dataclass

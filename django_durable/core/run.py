@@ -4,8 +4,6 @@
 waiting for, and `Outcome` why the worker stopped executing it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass, field

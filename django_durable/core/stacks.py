@@ -1,7 +1,5 @@
 """Logs the stacks of a process's threads, which an operator asks for with SIGQUIT."""
 
-from __future__ import annotations
-
 import _thread
 import logging
 import os

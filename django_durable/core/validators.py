@@ -4,8 +4,6 @@ Each function takes the name of the value for its error message. Identifiers are
 differ only in case or in Unicode form are distinct.
 """
 
-from __future__ import annotations
-
 import math
 import unicodedata
 from collections.abc import Callable, Collection, Container, Iterable

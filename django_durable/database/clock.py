@@ -1,7 +1,5 @@
 """Reads the database's clock, which determines when sleeping runs wake."""
 
-from __future__ import annotations
-
 import math
 import threading
 import time

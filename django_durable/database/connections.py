@@ -1,7 +1,5 @@
 """Opens and closes database connections. Only modules in `django_durable.database` may close one."""
 
-from __future__ import annotations
-
 import math
 import socket
 from collections.abc import Iterator
@@ -11,6 +9,8 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured, SynchronousOnlyOperation
 from django.db import Error, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
+lazy import psycopg
+lazy from psycopg import OperationalError, pq
 
 from django_durable import compat
 from django_durable.database.losses import forget_losses
@@ -134,16 +134,12 @@ def discard(connection: BaseDatabaseWrapper) -> None:
 
 def cut(raw: Any) -> None:
     """Shut down the socket of a psycopg connection, which another thread may be waiting on."""
-    import psycopg
-
     with suppress(OSError, psycopg.Error), socket.socket(fileno=socket.dup(raw.fileno())) as duplicate:
         duplicate.shutdown(socket.SHUT_RDWR)
 
 
 def cancel_queries() -> None:
     """Cancel the queries that a signal handler has interrupted, so that their connections stay usable."""
-    from psycopg import OperationalError, pq
-
     copying = (pq.ExecStatus.COPY_IN, pq.ExecStatus.COPY_OUT)  # psycopg ends a COPY itself.
     for connection in connections.all(initialized_only=True):
         pgconn = getattr(connection.connection, "pgconn", None)

@@ -5,8 +5,6 @@ run closes its connections and lets another run use its worker slot. It can't do
 it needs a connection, as in an atomic step. `worker.pool.threads.ThreadSlot` has all the rules.
 """
 
-from __future__ import annotations
-
 import logging
 import threading
 import time
@@ -14,15 +12,13 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from enum import Enum
 from itertools import count
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from django.db import Error, connections
 
 from django_durable.core.retry import Backoff
 from django_durable.database import statements
 from django_durable.database.errors import ErrorKind, classify_error, is_own_timeout
-
-R = TypeVar("R")
 
 SHORT_LOCK = 0.1  # seconds. Workers release locks sooner, so a longer lock must be the application's.
 LONG_LOCK = 2.0  # seconds after which a lock is logged
@@ -132,7 +128,7 @@ def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], boo
             is_done = wait(LONG_LOCK)
 
 
-def retry_while_locked(
+def retry_while_locked[R](
     attempt: Callable[[], R], using: str, run_id: str | None, check: Callable[[], None] = lambda: None
 ) -> R:
     """Call `attempt()`, a whole transaction, until it doesn't time out on a lock. Return its result."""

@@ -5,8 +5,6 @@ DURABLE["LEASE"] seconds, the process is *locked out*. It then leaves its work t
 have been started with newer credentials.
 """
 
-from __future__ import annotations
-
 import time
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ this module also counts how often each thread connects. If a thread has reconnec
 didn't close its connection, the old one was lost.
 """
 
-from __future__ import annotations
-
 import math
 import threading
 import time

@@ -4,15 +4,12 @@ The package's own statements are retried for as long as an outage lasts (`RetryS
 cause of its own outage, so it gets a limited number of retries (`UserCodeRetryState`).
 """
 
-from __future__ import annotations
-
 import logging
 import math
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import TypeVar
 from weakref import WeakKeyDictionary
 
 from django.db import Error, connections
@@ -40,8 +37,6 @@ from django_durable.database.reuse import reuses_connections, wait_for_two_conne
 from django_durable.database.shortages import probe_for_outage, requesting_connection
 from django_durable.exceptions.causes import walk_causes
 from django_durable.exceptions.messages import excerpt
-
-R = TypeVar("R")
 
 OUTAGE_BACKOFF = Backoff(0.05, 5.0)
 LOSS_BACKOFF = Backoff(0.2, 5.0)
@@ -182,7 +177,7 @@ class UserCodeRetryState(RetryState):
         return delay
 
 
-def retry_on_outage(action: Callable[[], R], using: str) -> R:
+def retry_on_outage[R](action: Callable[[], R], using: str) -> R:
     """Call `action`, which must be a whole transaction, and retry it after outages and conflicts."""
     state = RetryState(using)
     while True:
@@ -194,7 +189,7 @@ def retry_on_outage(action: Callable[[], R], using: str) -> R:
                 raise
 
 
-def run_in_transaction(action: Callable[[], R], using: str) -> R:
+def run_in_transaction[R](action: Callable[[], R], using: str) -> R:
     """Call `action` in a transaction, and retry it after conflicts, but not after outages.
 
     There is no retry inside the caller's transaction, because all of that would have to be repeated.

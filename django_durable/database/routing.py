@@ -3,8 +3,6 @@
 Without DURABLE["EXTRA_DATABASES"] nothing here sends a query or asks a router about a queue.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextvars import ContextVar
 

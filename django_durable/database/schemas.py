@@ -4,8 +4,6 @@ They would end up there if the tenant were lost on the way to a thread, or if it
 are on the search path, and PostgreSQL silently skips one that doesn't exist.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
@@ -16,6 +14,7 @@ from typing import Any
 from django.apps import apps
 from django.conf import settings
 from django.db import DEFAULT_DB_ALIAS, connections
+lazy from psycopg import ClientCursor
 
 from django_durable import compat
 from django_durable.database import sql
@@ -129,8 +128,6 @@ def _execute_in_schema(execute: Callable[..., Any], query: Any, params: Any, man
 
 
 def _exists(schema: str, connection: Any) -> bool:
-    from psycopg import ClientCursor
-
     # With a cursor of Django's, django-tenants would spend another round trip on setting the search path.
     raw = connection.connection or get_driver_connection(connection.alias)
     with compat.wrap_database_errors(connection), ClientCursor(raw) as cursor:

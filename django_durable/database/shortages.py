@@ -4,8 +4,6 @@ If no connection is free, the code waits at the query that needs one, and the ot
 soon as they can.
 """
 
-from __future__ import annotations
-
 import logging
 import os
 import threading
@@ -20,6 +18,7 @@ from weakref import WeakKeyDictionary
 
 from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
+lazy import psycopg
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
@@ -146,8 +145,6 @@ def connect_when_free(connect: Callable[[], Any], pool: Any, wait: ConnectionWai
 
 def probe_for_two_connections(using: str, pool: Any) -> bool:
     """Return whether two connections are free. Without a pool, find out by opening them."""
-    import psycopg
-
     if pool is not None:
         stats = pool.get_stats()
         return bool(stats["pool_max"] - stats["pool_size"] + stats["pool_available"] > 1)
@@ -191,8 +188,6 @@ def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: ConnectionWait)
 
 def probe_for_outage(using: str) -> bool:
     """Try to connect, and return whether that fails for a reason other than a shortage of connections."""
-    import psycopg
-
     try:
         try_connecting(using)
     except psycopg.Error as refusal:

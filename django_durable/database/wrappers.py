@@ -3,8 +3,6 @@
 The package's queries are hidden from the wrappers that are installed by the hooks in DURABLE["CONTEXT"].
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager

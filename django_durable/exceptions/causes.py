@@ -1,7 +1,5 @@
 """Finds the errors that another error wraps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 

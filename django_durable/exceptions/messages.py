@@ -1,7 +1,5 @@
 """Shortens and escapes values for messages, and suggests names for misspelled ones."""
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence

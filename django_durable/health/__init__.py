@@ -1,7 +1,5 @@
 """Health checks that explain why runs are not making progress. `health.survey` finds the problems."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from django.db import DatabaseError, InterfaceError

@@ -1,7 +1,5 @@
 """Checks the invariants that stored runs must satisfy after every commit, and reports violations."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from django_durable.conf import settings

@@ -1,7 +1,5 @@
 """Names and redacts the arguments of a workflow, a Django task or a Celery task, for display."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 from inspect import Parameter
 from typing import Any
@@ -101,7 +99,7 @@ def _read_message(redacted_input: Any, stored_input: Any, message: PlainCall) ->
     after = _read_plain_call(redacted_input.get("kwargs")) if isinstance(redacted_input, dict) else None
     if before is None or after is None:
         return PlainCall(HIDDEN, HIDDEN)
-    return PlainCall(*map(_choose, before, after, message))
+    return PlainCall(*map(_choose, before, after, message, strict=True))
 
 
 def _name(call: PlainCall, workflow: str) -> list[tuple[str, Any]]:

@@ -1,7 +1,5 @@
 """Finds and counts runs for the admin, the management commands and `control`."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress

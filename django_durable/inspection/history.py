@@ -4,8 +4,6 @@ One call can have several records, such as a child run's start and its result. T
 duration of a wait, because a sleep is recorded when it begins, and any other wait when it ends.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, insort
 from collections import Counter
@@ -657,7 +655,7 @@ def parse_time(text: object) -> datetime | None:
     """Parse a time that PostgreSQL wrote into a JSON column. Return None for anything else."""
     try:
         return to_utc(datetime.fromisoformat(text)) if isinstance(text, str) else None
-    except (OverflowError, ValueError):
+    except OverflowError, ValueError:
         return None
 
 

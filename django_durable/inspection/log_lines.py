@@ -1,7 +1,5 @@
 """Reads the lines that `RunLogHandler` has stored."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Finds the workflows, queues and schedules in a filter that don't exist, and the names that were meant."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ tags that no page shows. For a Celery task, only the display text of the argumen
 `kwargsrepr`) is searched, because a caller may have set that text to hide the real values.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

@@ -1,7 +1,5 @@
 """The queryset of the runs that are linked to a model instance, as returned by its `Runs` attribute."""
 
-from __future__ import annotations
-
 from django_durable.models.workflow import WorkflowQuerySet
 from django_durable.runs import commands
 from django_durable.workflows.calls.base import RunAddress

@@ -3,8 +3,6 @@
 A prefix says what to search. A term without one finds all that it could mean, among what the user may see.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

@@ -1,7 +1,5 @@
 """The base class for the management commands, and helpers for their database, errors and output."""
 
-from __future__ import annotations
-
 import pkgutil
 import re
 import sys

@@ -1,7 +1,5 @@
 """Formats runs and queues for the terminal."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
@@ -184,7 +182,7 @@ def format_failure(error: str, workflow: str) -> list[str]:
 def _format_occurrence(stored: Any) -> str | None:
     try:
         return format_instant(datetime.fromisoformat(stored))
-    except (OverflowError, TypeError, ValueError):  # An imported run can have arbitrary headers.
+    except OverflowError, TypeError, ValueError:  # An imported run can have arbitrary headers.
         return f"{stored}"
 
 

@@ -1,7 +1,5 @@
 """Formats tables and progress bars for the terminal, and handles a closed pipe, as in `… | head`."""
 
-from __future__ import annotations
-
 import os
 import sys
 import time

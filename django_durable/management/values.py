@@ -1,7 +1,5 @@
 """Converts the arguments of `durable_enqueue` to the types with which their parameters are annotated."""
 
-from __future__ import annotations
-
 import inspect
 import json
 import math

@@ -1,6 +1,14 @@
 """The models, with one module per concept."""
 
-from __future__ import annotations
+from django.apps import apps
+
+# Tools such as freezegun resolve every lazy import of a process, and tolerate only an ImportError. The pytest
+# plugin brings this package into processes that may not use it.
+if not (apps.apps_ready and apps.is_installed("django_durable")):
+    raise ImportError(
+        "The models of django_durable can't be imported yet. Add the app to INSTALLED_APPS, and use it only "
+        "after django.setup()."
+    )
 
 from django_durable.models.executor import AppVersion, Executor, LostWorker
 from django_durable.models.history import Event, EventHistory, Message, StepOutput, StreamEntry, Undo

@@ -3,8 +3,6 @@
 They are written to use the index `durable_about`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Base classes of the models."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import timedelta
 from typing import Any, ClassVar, Self, TypeVar, cast
@@ -26,6 +24,7 @@ from django_durable.database import routing
 from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import InvalidLimit, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
+from django_durable.payloads.row_keys import AnyField
 
 
 class Settable(models.Model):
@@ -192,7 +191,7 @@ def complete_rate(name: str, limit: str, period: str) -> models.CheckConstraint:
     )
 
 
-def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
+def to_field_type(name: str, field: AnyField, value: Any) -> Any:
     """Convert an option's value to the type of a model field. Raise InvalidOption if it is invalid."""
     if value is None and field.null:
         return None

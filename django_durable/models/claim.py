@@ -5,11 +5,9 @@ queue, and `update_claimed_planned.sql` takes the runs that were chosen from it.
 only `update_claimed_from_front.sql`. See docs/claim.md for the code that chooses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db import models
@@ -25,10 +23,8 @@ from django_durable.planner.capacity import (
     get_group_partition,
 )
 from django_durable.planner.limits import SEPARATOR
-
-if TYPE_CHECKING:
-    from django_durable.planner.bounds import Exclusions
-    from django_durable.planner.cursors import GroupCursor
+lazy from django_durable.planner.bounds import Exclusions
+lazy from django_durable.planner.cursors import GroupCursor
 
 # The parameters for a plan without limited keys.
 NO_KEYS = {"keys": "", "oldest": "", "oldest_waiters": "{}", "wanted": "{}", "counts_starts": "{}"}

@@ -1,7 +1,5 @@
 """Limits that apply to all runs with the same limit key, across queues and workers."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping

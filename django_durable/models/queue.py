@@ -1,7 +1,5 @@
 """The models for queues, and for the order of runs that must execute one at a time."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 

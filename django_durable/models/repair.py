@@ -5,8 +5,6 @@ queue. Copied transaction ids may lie in this server's future, so every poll wou
 select_catalog_repairs.sql explains the rest.
 """
 
-from __future__ import annotations
-
 import logging
 
 from django.apps import apps

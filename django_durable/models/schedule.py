@@ -1,7 +1,5 @@
 """The table of schedules, which start workflows at set times."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from datetime import datetime, timedelta
 from typing import Any

@@ -1,7 +1,5 @@
 """The table that lets a form of the admin take effect only once."""
 
-from __future__ import annotations
-
 from django.db import models
 from django.db.models.functions import Now
 

@@ -1,7 +1,5 @@
 """Subqueries for lists of runs, written in raw SQL because the ORM is slow to compile them."""
 
-from __future__ import annotations
-
 from django.db.models import Func, JSONField
 
 

@@ -5,11 +5,9 @@ starts. A declared row is owned by the code, so its limits are reset each time. 
 declared keeps its limits, and becomes editable again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from django.apps import apps as installed
 from django.core.exceptions import ImproperlyConfigured
@@ -29,8 +27,6 @@ from django_durable.models.base import Declarable, SettableQuerySet
 from django_durable.models.repair import repair_database
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.registry import workflows
-
-D = TypeVar("D", bound=Declarable)
 
 FOREIGN_XID = 2**63 - 1  # a transaction id that no server reaches
 
@@ -94,7 +90,7 @@ def _get_declared_queues(using: str) -> list[Queue]:
     return [queue for queue in declared_queues() if routing.holds_queue(using, queue.name)]
 
 
-def _build(rows: SettableQuerySet[D], kind: str, key: str, limits: Mapping[str, Any]) -> D:
+def _build[D: Declarable](rows: SettableQuerySet[D], kind: str, key: str, limits: Mapping[str, Any]) -> D:
     setting = f"DURABLE[{rows.model.setting!r}][{quoted(key)}]"
     if not isinstance(limits, Mapping):
         raise ImproperlyConfigured(f"{setting} must be a dict of limits, got {quoted(limits)}")
@@ -108,7 +104,7 @@ def _build(rows: SettableQuerySet[D], kind: str, key: str, limits: Mapping[str, 
     return row
 
 
-def _write(rows: SettableQuerySet[D], declared: Sequence[D]) -> None:
+def _write[D: Declarable](rows: SettableQuerySet[D], declared: Sequence[D]) -> None:
     """Write only the rows that differ, because claims can't use a limit while its row is locked."""
     options = [each.name for each in rows.model._meta.fields if each.editable and not each.primary_key]
     stored = rows.filter(Q(code_owned=True) | Q(pk__in=[row.pk for row in declared])).in_bulk()

@@ -1,11 +1,8 @@
 """Sends the `transition` signal inside the transaction that changes a run's status."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Collection, Sequence
 from functools import partial
-from typing import TypeVar
 
 from django.db import connections, transaction
 
@@ -22,10 +19,9 @@ from django_durable.signals import transition
 MAX_REFUSALS = 20  # How many runs receivers may reject in one batch. Each rejection repeats the batch.
 
 logger = logging.getLogger("django_durable.maintenance")
-R = TypeVar("R")
 
 
-def skipping_refused_runs(act: Callable[[list[str]], R], using: str) -> R:
+def skipping_refused_runs[R](act: Callable[[list[str]], R], using: str) -> R:
     """Call `act(ids_to_skip)` in a transaction, retrying without each run that a signal receiver rejects."""
     refused: list[str] = []
     while True:

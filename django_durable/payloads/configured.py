@@ -1,7 +1,5 @@
 """Defines the interface of DURABLE["SERIALIZER"], and loads the object that it names."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any, Protocol
 

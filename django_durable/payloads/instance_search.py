@@ -1,7 +1,5 @@
 """Finds the model instances in a step's arguments, without calling any of the project's code."""
 
-from __future__ import annotations
-
 import marshal
 from collections import deque
 from collections.abc import Iterable

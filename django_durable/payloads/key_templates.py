@@ -1,7 +1,5 @@
 """Fills in templates such as "user:{user_id}" from the arguments of a call."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from string import Formatter
 from typing import Any

@@ -4,8 +4,6 @@ In a workflow function, a reference is only a key. In a step, it stands for a "t
 current attempt, and has a row of its own. `workflows.instances` provides both kinds of surroundings.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
@@ -163,7 +161,7 @@ class Reference(Lazy):
     def _name_key(self) -> dict[str, Any]:
         try:
             return name_key(self._model, self._reference[1])
-        except (TypeError, ValueError, ValidationError):  # Fetching the row raises a better error.
+        except TypeError, ValueError, ValidationError:  # Fetching the row raises a better error.
             return {}
 
     def _read_key(self, value: Any) -> Any:

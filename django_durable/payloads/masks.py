@@ -4,8 +4,6 @@ An error's data has the mask `MASKED`, which survives concatenation, JSON and th
 Its message has plain asterisks, and is meant to be passed on.
 """
 
-from __future__ import annotations
-
 import gc
 import marshal
 from collections.abc import Iterator

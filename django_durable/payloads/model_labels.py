@@ -1,7 +1,5 @@
 """Resolves the model labels that runs have stored, including those in DURABLE["RENAMED_MODELS"]."""
 
-from __future__ import annotations
-
 from django.apps import apps
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
@@ -52,5 +50,5 @@ def check_renamed_models() -> None:
 def _find_installed(label: str) -> type[Model] | None:
     try:
         return apps.get_model(label)
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         return None

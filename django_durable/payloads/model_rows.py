@@ -1,7 +1,5 @@
 """Fetches the rows of model instances that are stored by their keys."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from contextvars import Context, ContextVar
@@ -121,7 +119,7 @@ def fetch_rows(model: type[models.Model], keys: Sequence[Any], using: str) -> li
     rows = model._base_manager.using(using)
     try:
         rows = rows.filter(pk=keys[0]) if len(keys) == 1 else rows.filter(pk__in=keys)
-    except (TypeError, ValueError, ValidationError):
+    except TypeError, ValueError, ValidationError:
         raise PayloadUnreadable(f"the primary key of {label} has another type than the stored one") from None
     try:
         found = {row.pk: row for row in rows.order_by()}

@@ -4,8 +4,6 @@ Redaction affects only what is displayed. It changes neither the stored data nor
 errors that code receives.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -7,8 +7,6 @@ A key contains the model label of the instance that was passed, but the same row
 lookups also try the labels of parent and child models, and the former labels of renamed models.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64encode
 from collections.abc import Iterable
@@ -32,6 +30,8 @@ from django_durable.payloads.lazy_instances import get_unfetched
 from django_durable.payloads.model_labels import find_model, list_labels
 from django_durable.payloads.model_references import get_stored
 from django_durable.payloads.model_rows import find_primary, list_key_owners, require_primary
+
+type AnyField = Field[Any, Any]
 
 KEY = re.compile(r"([\w@ /-]*/)?(?P<label>\w+\.\w+):(?P<pk>[^\0\ud800-\udfff]*)")
 EXPECTED = 'a saved model instance or a key such as "shop.order:7", or a list of them'
@@ -176,7 +176,7 @@ def _build_keys(row: Any, name: str, is_strict: bool) -> list[RowKey]:
         raise invalid(name, EXPECTED, row)
     try:
         keys = [RowKey(prefix + _normalize(model, pk))]
-    except (ValidationError, ValueError):  # A binary field raises ValueError for invalid Base64.
+    except ValidationError, ValueError:  # A binary field raises ValueError for invalid Base64.
         raise invalid(name, EXPECTED, f"{prefix}{pk}") from None
     with suppress(ReferenceLost):
         # A parent model with a separate primary key identifies the row too.
@@ -192,10 +192,10 @@ def _normalize(model: type[Model], pk: Any) -> str:
     parts = pk.split(",", len(fields) - 1) if isinstance(pk, str) else pk if len(fields) > 1 else [pk]
     if len(parts) != len(fields) or None in parts:
         raise ValidationError("incomplete primary key")
-    return ",".join(map(_format_value, fields, parts))
+    return ",".join(map(_format_value, fields, parts, strict=False))
 
 
-def _format_value(field: Field[Any, Any], value: Any) -> str:
+def _format_value(field: AnyField, value: Any) -> str:
     """Format a field's value as canonical text, so that equal database values give equal strings."""
     field = _get_target(field)
     value = field.get_prep_value(field.to_python(value))
@@ -215,7 +215,7 @@ def _format_value(field: Field[Any, Any], value: Any) -> str:
     return str(value)
 
 
-def build_text_of_column(field: Field[Any, Any]) -> Func:
+def build_text_of_column(field: AnyField) -> Func:
     """Build an SQL expression that converts a field of the outer query to text.
 
     The text equals what `_format_value()` returns in Python, such as the "7" in "shop.order:7".
@@ -224,7 +224,7 @@ def build_text_of_column(field: Field[Any, Any]) -> Func:
     return Func(OuterRef(field.attname), template=template, output_field=TextField())
 
 
-def _get_target(field: Field[Any, Any]) -> Field[Any, Any]:
+def _get_target(field: AnyField) -> AnyField:
     return _get_target(field.target_field) if isinstance(field, ForeignKey) else field
 
 

@@ -9,8 +9,6 @@ JSON that another program wrote.
 Identity is not preserved: an object that is referenced twice is restored as two objects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 
@@ -74,7 +72,7 @@ def decode(text: str, tag: str) -> Any:
             raise
         # The stored text may be intact. For example, it may have been decrypted with the wrong key.
         raise PayloadUnreadable(f"serializer {tag!r} failed: {error.reason}") from error
-    except (DurableError, Error, ObjectDoesNotExist):  # No other worker would find a deleted row either.
+    except DurableError, Error, ObjectDoesNotExist:  # No other worker would find a deleted row either.
         raise
     except UNREADABLE as error:
         raise PayloadUnreadable(f"serializer {tag!r} failed: {error}") from error

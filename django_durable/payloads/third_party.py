@@ -4,8 +4,6 @@ This module does not import those packages up front. A process that records such
 its package.
 """
 
-from __future__ import annotations
-
 import gc
 from http.client import HTTPMessage
 from importlib import import_module

@@ -76,8 +76,6 @@ groups that pass are read. So a plan becomes final without reading the whole que
 the only group is long, or all groups have runs in flight.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple

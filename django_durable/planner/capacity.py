@@ -1,7 +1,5 @@
 """Computes how many more runs each limit lets a claim start."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Mapping
 from dataclasses import dataclass, field

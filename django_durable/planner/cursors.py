@@ -8,8 +8,6 @@ partition or limit key has its own cursors. They change in three ways:
 * A poll for newly queued runs moves them back, to just before those runs.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple

@@ -10,8 +10,6 @@ if an earlier claim has served the group in the current round of turns, which ma
 as one large claim. If the queue isn't fair, every load is 0.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right, insort
 from collections import defaultdict
 from collections.abc import Container, Iterable, Mapping, Sequence

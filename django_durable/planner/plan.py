@@ -25,8 +25,6 @@ to be *contended* (locked by another transaction) or *gone* (no longer queued). 
 even before it is final.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@ transaction-local PostgreSQL setting. The remaining statements skip the runs lis
 either all of a run's writes or none.
 """
 
-from __future__ import annotations
-
 import json
 import logging
 from collections import Counter, defaultdict

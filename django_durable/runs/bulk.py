@@ -3,8 +3,6 @@
 If the command fails for one run, it is still applied to the others.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Sequence
 from functools import partial

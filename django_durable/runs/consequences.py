@@ -1,7 +1,5 @@
 """Says what a command would do to runs besides the obvious, for every question that asks to confirm one."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Cancels the runs that are linked to a row with `about=` when the application deletes that row."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar

@@ -4,13 +4,12 @@ By default, a top-level run's id is a UUIDv7. A child's id consists of its paren
 step that starts it, plus a counter if that step number has been used before.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Sequence
 from hashlib import sha256
 from heapq import heappushpop
+from itertools import batched
 
 from django_durable.core.validators import MAX_BYTES
 from django_durable.models import WorkflowStatus
@@ -100,6 +99,6 @@ def _find_free_counter(parent: tuple[str, int], first: ChildIndex, counter: int,
 def find_taken(ids: Sequence[str], using: str) -> set[str]:
     runs = WorkflowStatus.objects.using(using)
     found: set[str] = set()
-    for start in range(0, len(ids), IDS_PER_QUERY):
-        found.update(runs.filter(pk__in=ids[start : start + IDS_PER_QUERY]).values_list("pk", flat=True))
+    for batch in batched(ids, IDS_PER_QUERY):
+        found.update(runs.filter(pk__in=batch).values_list("pk", flat=True))
     return found

@@ -1,7 +1,5 @@
 """Finds the limit keys and the schedules whose runs wait behind one that makes no progress."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import NamedTuple
 

@@ -1,9 +1,8 @@
 """Keeps runs that take turns in their order when a command enqueues several of them again."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
+from itertools import batched
 from typing import Any
 
 from django_durable.core.header_keys import AFTER_HEADER, TURN_HEADER
@@ -26,8 +25,8 @@ def sort_by_turn(ids: Sequence[str], using: str) -> list[str]:
     keys: dict[str, str] = {}
     ranks: dict[str, tuple[Any, ...]] = {}
     runs = WorkflowStatus.objects.using(using).filter(headers__has_key=TURN_HEADER).order_by()
-    for start in range(0, len(ids), IDS_PER_QUERY):
-        rows = runs.filter(pk__in=filter(is_storable, ids[start : start + IDS_PER_QUERY]))
+    for batch in batched(ids, IDS_PER_QUERY):
+        rows = runs.filter(pk__in=filter(is_storable, batch))
         for pk, key, created_at, parent_step in rows.values_list(
             "pk", f"headers__{TURN_HEADER}", "created_at", "parent_step"
         ):

@@ -9,8 +9,6 @@ commits still exist. If one is missing, the claim is revoked and the write fails
 another worker had taken over. The run is then replayed from the records that are left.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Iterable, Mapping, Sequence, Set

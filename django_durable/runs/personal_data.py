@@ -1,7 +1,5 @@
 """Finds the runs that hold a person's data, and decides which of them an erasure may cancel or delete."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict
@@ -373,7 +371,7 @@ def _may_hold(text: str, tag: str, keys: set[str]) -> bool:
         with collect_references() as references:
             serializer.decode(text, tag)
         return not keys.isdisjoint(build_row_keys(references))
-    except (MalformedPayload, ObjectDoesNotExist):  # No run can use it.
+    except MalformedPayload, ObjectDoesNotExist:  # No run can use it.
         return False
     except Exception as error:
         if serializer.is_unreadable(error):

@@ -4,8 +4,6 @@ All the rules are in `find_refusal()`. Commands call it after locking their runs
 confirmation pages and `--dry-run` call it in advance, so that they agree with the commands.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import datetime
 from enum import StrEnum

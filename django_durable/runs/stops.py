@@ -3,8 +3,6 @@
 The mark is stored beside the run's error, where SQL can read it even if the error is encrypted.
 """
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Keeps the calls of one tenant of django-tenants from counting as duplicates of another's."""
 
-from __future__ import annotations
-
 import json
 
 from django_durable.core.validators import MAX_BYTES

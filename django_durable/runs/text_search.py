@@ -3,8 +3,6 @@
 They split a text into words, and may match too much, so the caller has to examine what they find.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from django.db.models import BooleanField, Func, Q, TextField, Value

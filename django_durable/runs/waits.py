@@ -5,8 +5,6 @@ again whether the wait is over. So no wake-up is lost: either the writing transa
 waiting, or the worker sees the write.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

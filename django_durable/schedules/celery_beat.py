@@ -4,8 +4,6 @@ A task is imported only if a schedule can do what beat would have done (see `Mod
 Any other task stays enabled, and its result gives the reason.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from contextlib import ExitStack

@@ -1,12 +1,10 @@
 """The `@schedule` decorator, and `occurrence()`, which tells a run the time for which it was scheduled."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta, tzinfo
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from django.utils.timezone import get_default_timezone_name
 
@@ -31,9 +29,6 @@ class Schedulable(Protocol):
     def declaration(self) -> WorkflowDeclaration: ...
     @property
     def options(self) -> Options: ...
-
-
-S = TypeVar("S")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -74,7 +69,7 @@ def check_zone_is_used(every: object, timezone: str | tzinfo | None) -> None:
 declared: dict[str, DeclaredSchedule] = {}
 
 
-def schedule(
+def schedule[S](
     *,
     cron: str | None = None,
     every: timedelta | float | str | None = None,

@@ -3,8 +3,6 @@
 Instead of being dropped as duplicates, these runs execute one at a time. See docs/adr/0011-turns.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

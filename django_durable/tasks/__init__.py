@@ -3,8 +3,6 @@
 Enable it with TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}.
 """
 
-from __future__ import annotations
-
 from django_durable.exceptions import SoftTimeout
 from django_durable.tasks.attempts import Retry, TaskContext
 from django_durable.tasks.backend import DummyBackend, DurableBackend, ImmediateBackend

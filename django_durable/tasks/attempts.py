@@ -1,13 +1,10 @@
 """`TaskContext`, which tells a task about its attempts, and `Retry`, which it raises to request another."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import Any
 
 from django_durable.core.retry import Retry as Retry
 from django_durable.core.run import Run
-from django_durable.tasks.contract import AnyTask, AnyTaskContext, TaskResult
+from django_durable.tasks.generics import AnyTask, AnyTaskContext, AnyTaskResult
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -32,9 +29,7 @@ class TaskContext(AnyTaskContext):  # type: ignore[misc]  # The stubs omit that 
         return self.attempt >= self.max_attempts
 
 
-def build_context(
-    task: AnyTask, result: TaskResult[..., Any], run: Run | None = None
-) -> tuple[TaskContext, ...]:
+def build_context(task: AnyTask, result: AnyTaskResult, run: Run | None = None) -> tuple[TaskContext, ...]:
     """Return the leading arguments for the task's function: (TaskContext,) if it takes a context, else ()."""
     if not task.takes_context:
         return ()

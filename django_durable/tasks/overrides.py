@@ -4,8 +4,6 @@ These functions become methods of such a subclass. In a workflow function they c
 because that would change what the run records. They replay a recorded call there, and refuse a new one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import wraps
 from typing import Any
@@ -17,7 +15,7 @@ from django_durable.core.bulk_calls import map_calls
 from django_durable.database import routing, tenants
 from django_durable.exceptions import NeedsStep
 from django_durable.registry import Call
-from django_durable.tasks.contract import AnyTask
+from django_durable.tasks.generics import AnyTask
 from django_durable.workflows.runtime.context import current_workflow
 from django_durable.workflows.runtime.lines import find_current_line
 from django_durable.workflows.runtime.refusals import refuse

@@ -1,15 +1,12 @@
 """Template tags for a project's own pages. Load them with `{% load durable %}`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django import template
 
 from django_durable.models import WorkflowStatus
-
-if TYPE_CHECKING:
-    from django_durable.workflows.calls.handle import Handle
+lazy from django_durable.run_progress import progress_of
+lazy from django_durable.workflows.calls.handle import Handle
 
 register = template.Library()
 
@@ -17,8 +14,6 @@ register = template.Library()
 @register.inclusion_tag("django_durable/run_state.html")
 def run_state(run: str | Handle | WorkflowStatus) -> dict[str, Any]:
     """Render a badge that shows the state of a run."""
-    from django_durable.run_progress import progress_of
-
     return {"run": progress_of(run)}
 
 
@@ -28,6 +23,4 @@ def run_progress(run: str | Handle | WorkflowStatus, url: str = "") -> dict[str,
 
     If `url` is the URL of a RunView, run_progress.js keeps both up to date.
     """
-    from django_durable.run_progress import progress_of
-
     return {"run": progress_of(run), "url": url}

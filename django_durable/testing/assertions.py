@@ -1,7 +1,5 @@
 """Assertions about runs: that they are enqueued, and that they survive crashes."""
 
-from __future__ import annotations
-
 import inspect
 from collections import Counter
 from collections.abc import Callable, Iterator
@@ -247,7 +245,7 @@ def _normalize_call(workflow: Any, args: tuple[Any, ...], kwargs: dict[str, Any]
     try:
         declaration = getattr(workflow, "declaration", None) or workflows.get(_get_name(workflow))
         return declaration.arguments(args, kwargs)
-    except (UnknownWorkflow, TypeError):  # The workflow is not registered, or the arguments don't match.
+    except UnknownWorkflow, TypeError:  # The workflow is not registered, or the arguments don't match.
         return args, kwargs
 
 

@@ -1,7 +1,5 @@
 """Simulates the passage of time by shifting stored timestamps. The real clock does not change."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Eager mode, in which a job is executed before the call that enqueues it returns."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Any

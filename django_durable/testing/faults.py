@@ -1,7 +1,5 @@
 """Injects step failures and worker crashes in tests."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 Forking lets all of these processes share the memory of the loaded Django project.
 """
 
-from __future__ import annotations
-
 import logging
 import os
 import signal

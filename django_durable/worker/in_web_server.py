@@ -1,7 +1,5 @@
 """Runs a worker on a thread of the web server, for hosts that are too small for a separate process."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import sys
@@ -17,6 +15,9 @@ from django_durable.database.connections import watch_connects
 from django_durable.database.reuse import close_all
 from django_durable.worker.options import parse_keywords
 from django_durable.worker.signals import StopRequests
+lazy from django_durable.worker.package import load_package
+lazy from django_durable.worker.startup import wait_until_prepared
+lazy from django_durable.worker.worker import Worker, check_gevent
 
 GRACE = 10.0  # seconds beyond the shutdown timeout
 SHUTDOWN_TIMEOUT = 20.0  # seconds; gunicorn and Kubernetes kill a process after 30
@@ -47,11 +48,6 @@ class BackgroundWorker:
 
     def start(self) -> None:
         """Start the worker, unless it is already running, and return immediately."""
-        # These import the models.
-        from django_durable.worker.package import load_package
-        from django_durable.worker.startup import wait_until_prepared
-        from django_durable.worker.worker import Worker, check_gevent
-
         if self._thread is not None and self._thread.is_alive():
             return
         check_gevent()

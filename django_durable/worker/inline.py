@@ -5,8 +5,6 @@ A thread renews the lease while runs are active. If the process dies, a worker r
 suspends continues in a worker.
 """
 
-from __future__ import annotations
-
 import contextvars
 import logging
 import os

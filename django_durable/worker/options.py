@@ -1,7 +1,5 @@
 """Defines and validates the options of a worker."""
 
-from __future__ import annotations
-
 import os
 from argparse import SUPPRESS, ArgumentError, ArgumentParser, ArgumentTypeError, BooleanOptionalAction
 from collections.abc import Callable, Iterable, Mapping

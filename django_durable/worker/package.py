@@ -1,7 +1,5 @@
 """Loads the package when a worker starts, so that an upgrade of its files can't mix two releases."""
 
-from __future__ import annotations
-
 import logging
 import pkgutil
 import sys

@@ -3,8 +3,6 @@
 It also defines `Wakeup`, an event that a signal handler or any thread can safely set to wake another thread.
 """
 
-from __future__ import annotations
-
 import math
 import signal
 import socket

@@ -4,8 +4,6 @@ A worker can start with fewer connections than threads. Its heartbeat and poller
 threads take turns with the rest.
 """
 
-from __future__ import annotations
-
 import logging
 import time
 from dataclasses import replace
@@ -130,7 +128,7 @@ def find_unapplied_migrations(using: str) -> list[str]:
         app_label = None if using == DEFAULT_DB_ALIAS else Queue._meta.app_label
         plan = [each for each, _ in executor.migration_plan(executor.loader.graph.leaf_nodes(app_label))]
         return [] if _is_waiting_for_backfill(plan, using) else list(map(str, plan))
-    except (DatabaseError, InterfaceError):
+    except DatabaseError, InterfaceError:
         return []
 
 

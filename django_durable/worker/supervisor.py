@@ -1,7 +1,5 @@
 """Starts worker processes, and replaces them when they die or the code changes."""
 
-from __future__ import annotations
-
 import json
 import logging
 import math
@@ -231,7 +229,7 @@ def _open_pipe() -> tuple[int, int]:
 def _read_started(pipe: int) -> bool:
     try:
         return os.read(pipe, 1) == STARTED
-    except (BlockingIOError, ConnectionError):
+    except BlockingIOError, ConnectionError:
         return False
 
 

@@ -1,7 +1,5 @@
 """Gives an adapter, such as the one for Celery, access to the run that is executing its task."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator, Mapping

@@ -4,8 +4,6 @@ Using such an argument raises ReferenceLost in every replay. An instance that is
 its primary key, so that the run can still be replayed.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Sequence
@@ -63,7 +61,7 @@ def _find_missing(references: Sequence[Reference]) -> list[int]:
             with transaction.atomic(using) if connections[using].in_atomic_block else nullcontext():
                 if rows.filter(pk__in=list(keys.values())).count() < len(keys):
                     missing += (each for each, key in keys.items() if not rows.filter(pk=key).exists())
-        except (ProgrammingError, ValidationError):
+        except ProgrammingError, ValidationError:
             # The code may activate the table's tenant first. If not, it gets this error when it uses the row.
             missing += keys
     return missing

@@ -1,7 +1,5 @@
 """The ASGI application of the example project."""
 
-from __future__ import annotations
-
 import os
 
 from django.core.asgi import get_asgi_application

@@ -1,7 +1,5 @@
 """Converts a PostgreSQL URL to Django's database settings."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured

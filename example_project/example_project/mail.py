@@ -1,7 +1,5 @@
 """Email settings for each supported version of Django."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Settings of the example shop. Everything a deployment would change is read from the environment."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import environ

@@ -1,7 +1,5 @@
 """URL configuration for the example project."""
 
-from __future__ import annotations
-
 from django.contrib import admin
 from django.templatetags.static import static
 from django.urls import include, path

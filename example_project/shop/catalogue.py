@@ -1,7 +1,5 @@
 """Reads the catalogue from `airports.csv` in the airportsdata package, and assigns the prices."""
 
-from __future__ import annotations
-
 import csv
 from decimal import Decimal
 from functools import cache

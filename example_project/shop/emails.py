@@ -1,7 +1,5 @@
 """The shop's emails. Each has a stable Message-ID, so that mail clients can recognize a duplicate."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from django.conf import settings

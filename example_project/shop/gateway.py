@@ -4,8 +4,6 @@ It writes through the separate connection "outside", so the shop's transactions 
 Like a real provider, it charges once per idempotency key.
 """
 
-from __future__ import annotations
-
 import time
 from decimal import Decimal
 

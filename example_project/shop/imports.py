@@ -1,7 +1,5 @@
 """Creates and updates products from the catalogue."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from django.db.models import F

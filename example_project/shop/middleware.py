@@ -1,7 +1,5 @@
 """A Content Security Policy that blocks third-party resources, and inline scripts and styles."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from django.conf import settings

@@ -4,8 +4,6 @@ Each function acts once for each `submission`, which identifies a submitted form
 the run enforces that, even if two requests arrive together.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from decimal import Decimal
 from uuid import UUID, uuid4

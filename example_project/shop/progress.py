@@ -1,7 +1,5 @@
 """Builds the progress display of an order from its recorded steps, and lists its questions."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from importlib import import_module
 
 from django.dispatch import receiver

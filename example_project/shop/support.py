@@ -4,8 +4,6 @@ By default its model is scripted, and needs no API key. To use a real model, set
 install its client (`pydantic-ai-slim[openai]`) and provide a key.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import AsyncIterator

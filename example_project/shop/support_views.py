@@ -1,7 +1,5 @@
 """The support pages, where a customer asks a question and sees the answer as it arrives."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """A background job that needs no steps, written with Django's Tasks API."""
 
-from __future__ import annotations
-
 from django_durable import workflow_id
 from django_durable.tasks import task
 from shop import emails

@@ -1,7 +1,5 @@
 """The shop's views. They only enqueue orders and imports, and leave the work to the workers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from django.contrib import messages

@@ -4,8 +4,6 @@ Call these functions inside a transaction. They lock rows in product order, so t
 same products can't deadlock.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

@@ -7,8 +7,6 @@ A step's record keeps one run from repeating it. But staff can also resume or fo
 only once for each order is guarded by the order's own row.
 """
 
-from __future__ import annotations
-
 import logging
 from datetime import datetime, timedelta
 from decimal import Decimal

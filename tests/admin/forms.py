@@ -1,7 +1,5 @@
 """Reads the forms of a page as a browser would submit them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from html import unescape
 from html.parser import HTMLParser

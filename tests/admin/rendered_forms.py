@@ -1,7 +1,5 @@
 """Submits the admin's change forms as a browser would, with the values that they were rendered with."""
 
-from __future__ import annotations
-
 from html.parser import HTMLParser
 
 

@@ -1,7 +1,5 @@
 """Creates runs in each status for the admin tests, by executing them."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 from django.db import transaction

@@ -1,7 +1,5 @@
 """Invalid URLs and form values never cause a server error."""
 
-from __future__ import annotations
-
 from typing import Any
 from urllib.parse import quote
 

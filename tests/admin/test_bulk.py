@@ -1,7 +1,5 @@
 """A bulk action asks for confirmation, then changes a fixed set of runs in the background."""
 
-from __future__ import annotations
-
 import re
 
 import psycopg

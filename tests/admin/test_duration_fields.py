@@ -1,7 +1,5 @@
 """The admin's form field for durations."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

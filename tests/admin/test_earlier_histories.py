@@ -1,7 +1,5 @@
 """The page of a run shows the histories that earlier releases recorded."""
 
-from __future__ import annotations
-
 import re
 from unittest.mock import patch
 

@@ -1,7 +1,5 @@
 """The page of a run links to its undo and failure handler, and shows which steps were undone."""
 
-from __future__ import annotations
-
 import pytest
 from django.urls import reverse
 from django.utils.html import strip_tags

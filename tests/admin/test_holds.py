@@ -1,7 +1,5 @@
 """The admin says what a hold on a limit key has done."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import workflow

@@ -1,7 +1,5 @@
 """The list of runs shows each run's arguments, related rows, parent and timing."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """The admin pages work on a custom AdminSite, in German, and with django-unfold."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The overview page shows each queue's counts, current problems and recent failures."""
 
-from __future__ import annotations
-
 import json
 import re
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Pausing and resuming a workflow in the admin."""
 
-from __future__ import annotations
-
 import re
 from html import unescape
 

@@ -1,7 +1,5 @@
 """Each admin page and action requires its permission, for both GET and POST."""
 
-from __future__ import annotations
-
 import pytest
 from django.contrib.auth.models import Permission, User
 from django.db.models.functions import Now

@@ -1,7 +1,5 @@
 """How the admin and `durable_runs show` report batches, progress, snoozes and interrupted waits."""
 
-from __future__ import annotations
-
 import re
 import time
 

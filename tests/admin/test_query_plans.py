@@ -1,7 +1,5 @@
 """The filters of the run list use indexes instead of scanning the table."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """A question names every consequence, and an action that has been overtaken says so."""
 
-from __future__ import annotations
-
 import re
 import shlex
 

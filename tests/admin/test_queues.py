@@ -1,7 +1,5 @@
 """Queues, limits and workers in the admin."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 from html import unescape

@@ -1,7 +1,5 @@
 """A run's page shows why it is waiting, a timeline of its steps and the available actions."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The list and detail pages of runs, and their actions."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from urllib.parse import quote
 

@@ -1,7 +1,5 @@
 """The admin page of a model instance lists its runs, and each run links back to it."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

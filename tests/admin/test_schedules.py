@@ -1,7 +1,5 @@
 """Adding, editing, triggering and pausing schedules in the admin."""
 
-from __future__ import annotations
-
 import json
 import re
 from datetime import UTC, date, datetime

@@ -1,7 +1,5 @@
 """Searching the run list by id, name, key, attribute, error or time."""
 
-from __future__ import annotations
-
 import html
 import random
 import re

@@ -1,7 +1,5 @@
 """Admin actions that pass the selected rows to a workflow."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

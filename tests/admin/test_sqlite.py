@@ -1,7 +1,5 @@
 """On SQLite, tasks have the limits that the manual lists, and the admin explains why it has no runs."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

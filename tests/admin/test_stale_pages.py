@@ -1,7 +1,5 @@
 """A page of a queue, a limit or a schedule does no harm after someone else has changed the row."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 import pytest

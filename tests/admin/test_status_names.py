@@ -1,7 +1,5 @@
 """The names that the admin shows for statuses work in querysets and in the admin's URLs."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status

@@ -1,7 +1,5 @@
 """The admin shows runs that have stopped at changed arguments or a broken rule, and lets them continue."""
 
-from __future__ import annotations
-
 from html import unescape
 
 import pytest

@@ -1,7 +1,5 @@
 """A rendered form takes effect once, however often it is submitted."""
 
-from __future__ import annotations
-
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta

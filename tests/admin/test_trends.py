@@ -1,7 +1,5 @@
 """The tab "Trends" and `durable_workflows trends`, on stored runs with known times."""
 
-from __future__ import annotations
-
 import re
 from contextlib import closing
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """The list of workers says which queues each one serves."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from django.core.management import call_command

@@ -1,7 +1,5 @@
 """A URLconf with a custom AdminSite beside the default one."""
 
-from __future__ import annotations
-
 from django.contrib import admin
 from django.urls import path
 

@@ -1,7 +1,5 @@
 """A script that requests each admin page under django-unfold and prints the results."""
 
-from __future__ import annotations
-
 import os
 import sys
 

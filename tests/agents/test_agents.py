@@ -1,7 +1,5 @@
 """An agent in a workflow never repeats a recorded model request or tool call."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from datetime import timedelta

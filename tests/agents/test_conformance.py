@@ -1,7 +1,5 @@
 """Runs pydantic-ai's conformance suite for durable engines."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An agent can wait for an external answer, which is delivered once through a token."""
 
-from __future__ import annotations
-
 import pytest
 
 pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")

@@ -1,7 +1,5 @@
 """An agent's events can be read from a stream, even after its worker crashes."""
 
-from __future__ import annotations
-
 import pytest
 
 pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")

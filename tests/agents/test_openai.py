@@ -1,7 +1,5 @@
 """Agents with the real OpenAI client and mocked HTTP responses."""
 
-from __future__ import annotations
-
 import json
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """All agents and workers share a provider's rate limit."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from datetime import timedelta

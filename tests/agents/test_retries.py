@@ -1,7 +1,5 @@
 """Retries of an agent's model requests and tool calls."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

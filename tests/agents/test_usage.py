@@ -1,7 +1,5 @@
 """An agent's token usage is summed over the whole run, including across continue_as_new()."""
 
-from __future__ import annotations
-
 import threading
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """Without a suitable pydantic-ai, the import error says what to install."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

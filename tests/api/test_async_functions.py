@@ -1,7 +1,5 @@
 """The async functions for enqueueing, retrieving, listing and changing runs."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """Measure: python -m tests.benchmarks NAME [--quick] [--rows N] [--json FILE] [--postgres embedded|system]"""
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

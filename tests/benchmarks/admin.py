@@ -4,8 +4,6 @@ A logged-in client requests each page several times, and the median is reported.
 the filters or the searches, the slowest is reported.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta

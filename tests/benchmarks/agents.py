@@ -5,8 +5,6 @@ This resembles runs that call language models. With BENCH_ORM=1, each step also 
 If dbos is installed, the same agents then run on its integration.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """in_batches() on a large table: its time against a plain loop, its memory, and its result after crashes."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from functools import partial

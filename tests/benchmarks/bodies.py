@@ -1,7 +1,5 @@
 """The workflows that the benchmarks run."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import random

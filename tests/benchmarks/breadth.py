@@ -5,8 +5,6 @@ are medians, and a ratio is the median of the feature's time divided by the othe
 With `--against COMMIT`, the feature is also measured with the package of that commit.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

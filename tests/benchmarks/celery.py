@@ -5,8 +5,6 @@ rounds. Rates are medians. Memory and connections are the most that the worker u
 With `--against COMMIT`, the other side is the adapter of that commit.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import select

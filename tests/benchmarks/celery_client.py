@@ -4,8 +4,6 @@ The worker is blocked while a backlog is sent, and the time runs from its releas
 starting nor sending counts. The process fails unless each task ran exactly once and each result is right.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

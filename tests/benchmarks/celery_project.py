@@ -1,7 +1,5 @@
 """The settings and tasks of the Celery benchmark. With BENCH_REDIS, Redis is the broker and the backend."""
 
-from __future__ import annotations
-
 import json
 import os
 import time

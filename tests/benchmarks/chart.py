@@ -1,7 +1,5 @@
 """Draws benchmark results as a small SVG line chart with logarithmic axes."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator, Mapping
 from html import escape

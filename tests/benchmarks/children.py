@@ -3,8 +3,6 @@
 Each measurement has a worker of its own. Its CPU time includes its start and the children.
 """
 
-from __future__ import annotations
-
 import resource
 from collections.abc import Sequence
 

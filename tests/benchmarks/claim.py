@@ -7,8 +7,6 @@ claimed runs finish and as many new ones arrive.
 The time includes the commit, but not the preceding query for the queues that have work.
 """
 
-from __future__ import annotations
-
 import statistics
 import time
 from collections.abc import Callable, Sequence

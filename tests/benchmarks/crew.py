@@ -1,7 +1,5 @@
 """Starts the worker processes of a benchmark and measures their resource usage."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

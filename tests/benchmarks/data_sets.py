@@ -5,8 +5,6 @@ A layout places the rows that a claim must skip or prefer in `front` of the othe
 (mixed). With at most one key, the three layouts are identical and their results differ only by noise.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any

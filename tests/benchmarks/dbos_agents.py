@@ -4,8 +4,6 @@ With `queued`, another process enqueues all of them in one transaction and waits
 package. With `started`, each is started directly once the start before it has returned.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import subprocess

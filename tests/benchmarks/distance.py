@@ -4,8 +4,6 @@ A proxy delays all data by half the round trip. It has its own process, so that 
 of the code that is measured. It doesn't delay TCP's handshake, and there is no TLS.
 """
 
-from __future__ import annotations
-
 import multiprocessing
 import time
 from collections.abc import Iterator

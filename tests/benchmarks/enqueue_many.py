@@ -1,7 +1,5 @@
 """A task's enqueue_many() beside a loop in one transaction, and its time and memory as the calls grow."""
 
-from __future__ import annotations
-
 import time
 import tracemalloc
 from statistics import median

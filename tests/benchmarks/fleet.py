@@ -4,8 +4,6 @@ Jobs arrive at random moments, and each sleeps for 50 ms without a query, so all
 queue's. The cost of the idle workers is measured first, and left out of the cost of a job.
 """
 
-from __future__ import annotations
-
 import random
 import signal
 import time

@@ -1,7 +1,5 @@
 """The baseline of the claim benchmark: a single statement that ranks the whole queue."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 from django.db import connection, transaction

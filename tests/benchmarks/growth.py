@@ -7,8 +7,6 @@ have a limit key that is full, and the others are spread over 50 keys.
 ended runs in the table. Each poll finds and claims five new runs.
 """
 
-from __future__ import annotations
-
 import statistics
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """What isolation adds to each task, on a worker with one slot."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ A claimed run finishes at once and rejoins the end of the queue, so the backlog 
 counts the starts that exceeded a key's limit, by the database's clock.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from django.db import connection

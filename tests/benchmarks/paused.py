@@ -1,7 +1,5 @@
 """Measures how fast a queue drains behind a large backlog of a paused workflow."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from django.db import connection

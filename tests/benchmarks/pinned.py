@@ -9,8 +9,6 @@ real worker. Buffer counts include the system catalogs.
 after ten times as many. The full pass is counted separately.
 """
 
-from __future__ import annotations
-
 import statistics
 import time
 from collections.abc import Callable, Iterator, Sequence

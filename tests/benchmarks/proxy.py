@@ -1,7 +1,5 @@
 """Proxies that add latency to the connections to a server, and that record PostgreSQL's round trips."""
 
-from __future__ import annotations
-
 import socket
 import threading
 import time

@@ -1,7 +1,5 @@
 """Formats benchmark results as a Markdown table or as JSON."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field

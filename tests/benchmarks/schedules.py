@@ -3,8 +3,6 @@
 `--seconds` says for how long. `missed` and `doubled` count occurrences without a run, and with several.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Sequence
 from contextlib import ExitStack

@@ -1,7 +1,5 @@
 """Agents of pydantic-ai whose model follows a script: three requests that take 5 s in all, and two tools."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

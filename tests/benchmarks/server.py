@@ -1,7 +1,5 @@
 """Starts PostgreSQL for the benchmarks, configured like a small production server."""
 
-from __future__ import annotations
-
 import os
 import platform
 import tempfile

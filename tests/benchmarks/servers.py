@@ -4,8 +4,6 @@ One server with two workers is measured too, to tell what the second server adds
 The queues are filled while they are paused; time runs from the end of the pause to the end of the last run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import ExitStack
 

@@ -1,7 +1,5 @@
 """The settings of the benchmark `servers` and its workers: the queue "second" is on a server of its own."""
 
-from __future__ import annotations
-
 import os
 
 from example_project.database import database

@@ -1,7 +1,5 @@
 """Measures the cost of sleeping workflows for a worker and for monitoring, and how late they wake."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Settings for the workers of the benchmarks."""
 
-from __future__ import annotations
-
 import os
 
 from tests.benchmarks import bodies as bodies  # declared by being imported

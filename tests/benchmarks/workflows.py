@@ -6,8 +6,6 @@ Times come from the database's clock and exclude process startup. They run from 
 runs, or from the start of the single run, until the last run finishes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """A claimer for the tests that compare claims with the reference implementation."""
 
-from __future__ import annotations
-
 from django_durable.claims.claimer import Claimer
 from tests.support.queue_world import QueueWorld
 

@@ -1,7 +1,5 @@
 """Random histories of a queue, in which claims from cursors are compared with a full ranking."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """A cancelled or timed-out run counts against limits until its code has stopped."""
 
-from __future__ import annotations
-
 import pytest
 from django.db.models.functions import Now
 

@@ -1,7 +1,5 @@
 """A claim commits asynchronously, without affecting later transactions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Counting from the oldest claim number never misses a run that counts toward a limit."""
 
-from __future__ import annotations
-
 import random
 
 from django_durable.claims.numbers import FROM_START, ClaimNumbers, OldestInFlight

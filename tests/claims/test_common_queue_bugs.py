@@ -3,8 +3,6 @@
 Each test runs with and without cursors.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace

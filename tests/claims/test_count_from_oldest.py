@@ -4,8 +4,6 @@ The random histories include claims that stay uncommitted, and limits that are a
 claim number is refreshed as often as the rules allow.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import timedelta

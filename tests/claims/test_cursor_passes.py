@@ -1,7 +1,5 @@
 """When a full scan rebuilds a queue's cursors, and which missed runs it finds."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from types import SimpleNamespace

@@ -3,8 +3,6 @@
 The interval between full passes is an hour here, so that a full pass can't hide a missed run.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable.claims.claimer import Claimer

@@ -1,7 +1,5 @@
 """A fair queue serves its groups in the same order, however few runs a claim takes."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable.claims.claimer import Claimer

@@ -1,7 +1,5 @@
 """A worker that is stopped in the middle of a claim holds its locks for a bounded time."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A transaction that locks a limit is logged, and blocks only that limit's runs."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable.claims import claimer as claimer_module

@@ -1,7 +1,5 @@
 """A worker still executes the runs of a claim that committed but whose response was lost."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """A claim finds and skips full limit keys and partitions, however many there are."""
 
-from __future__ import annotations
-
 from typing import Any
 from uuid import UUID
 

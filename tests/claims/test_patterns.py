@@ -1,7 +1,5 @@
 """A limit with `pattern=True` applies to each matching key separately."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections import Counter

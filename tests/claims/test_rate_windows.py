@@ -1,7 +1,5 @@
 """Daylight saving time doesn't change the length of a rate limit's window."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """Runs released before they start don't count against a rate limit."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from uuid import uuid4
 

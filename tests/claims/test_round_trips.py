@@ -1,7 +1,5 @@
 """A claim under limits takes at most three round trips, including BEGIN and COMMIT."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """PostgreSQL's crash recovery, which can lose claims, is detected even if the postmaster survives."""
 
-from __future__ import annotations
-
 import os
 import signal
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Queues that share a limit key get its capacity by priority, and alternate at equal priority."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext

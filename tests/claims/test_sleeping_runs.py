@@ -1,7 +1,5 @@
 """A claim doesn't read the sleeping runs that can't affect it, and still counts those that can."""
 
-from __future__ import annotations
-
 from contextlib import closing, contextmanager
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """A claim from a queue without limits is a single statement in its own transaction."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """With CURSORS "auto", a queue is read from cursors if that skips many dead rows or groups."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

@@ -1,7 +1,5 @@
 """How per-worker limits and rate limits apply to runs that wake up."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Runs that wake or retry a step stand in line by priority, at a cost that doesn't grow with their number."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from datetime import timedelta
 from statistics import median

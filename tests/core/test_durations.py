@@ -1,7 +1,5 @@
 """Parsing and formatting durations."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Reading and printing points in time and time zones."""
 
-from __future__ import annotations
-
 import random
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo

@@ -1,7 +1,5 @@
 """Run options are validated on creation and are immutable."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from dataclasses import FrozenInstanceError, fields
 from datetime import UTC, datetime, timedelta

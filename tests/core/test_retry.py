@@ -1,7 +1,5 @@
 """Retry policies compute finite delays and reject invalid arguments."""
 
-from __future__ import annotations
-
 import dataclasses
 import math
 from datetime import timedelta

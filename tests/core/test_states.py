@@ -1,7 +1,5 @@
 """The statuses, the transition table and the SQL statements agree with each other."""
 
-from __future__ import annotations
-
 import operator
 import re
 from pathlib import Path

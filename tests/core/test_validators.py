@@ -1,7 +1,5 @@
 """Ids, keys, names and priorities are either accepted unchanged or rejected with a reason."""
 
-from __future__ import annotations
-
 import base64
 import enum
 import random

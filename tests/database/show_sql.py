@@ -3,8 +3,6 @@
 Run it as `python -m tests.database.show_sql update_claimed_woken`. It needs no settings and no database.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Iterator, Sequence
 from difflib import get_close_matches

@@ -1,7 +1,5 @@
 """Bulk writes are split into batches of limited size, and keep their rows' order and values."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 from psycopg import adapters

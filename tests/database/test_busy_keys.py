@@ -1,7 +1,5 @@
 """While VACUUM is blocked, a heavily used key's dead rows don't slow down other keys. See docs/claim.md."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from functools import partial

@@ -1,7 +1,5 @@
 """The database's clock is the source of time, and is queried at most once a second."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """A day in a duration is always 24 hours, even across a change to daylight saving time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo

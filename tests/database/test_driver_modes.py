@@ -1,7 +1,5 @@
 """The package works in the modes of psycopg that allow only one statement per query."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 
 import psycopg

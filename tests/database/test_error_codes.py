@@ -1,7 +1,5 @@
 """Each PostgreSQL error code is classified as an outage, a conflict, a timeout or a user error."""
 
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import psycopg.errors

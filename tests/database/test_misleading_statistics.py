@@ -3,8 +3,6 @@
 Unlike the plan tests, these also see the ORM's queries, the triggers and the SQL functions.
 """
 
-from __future__ import annotations
-
 import pytest
 from django.db import connection
 

@@ -1,7 +1,5 @@
 """Committed work reaches a listening worker, whatever other transactions do meanwhile."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from datetime import UTC, datetime

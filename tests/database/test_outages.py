@@ -1,7 +1,5 @@
 """Only an unavailable database counts as an outage. Similar errors from user code are failures."""
 
-from __future__ import annotations
-
 import select
 import socket
 from concurrent.futures import ThreadPoolExecutor

@@ -6,8 +6,6 @@ keeps dead entries in the indexes: of claimed runs, of pruned runs, and then of 
 The tests use the wheel's PostgreSQL and 25,000 rows; with THOROUGH=1, 100,000 and this machine's server too.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

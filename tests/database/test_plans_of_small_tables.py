@@ -1,7 +1,5 @@
 """Statements use their indexes even if the statistics are missing or show a nearly empty table."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

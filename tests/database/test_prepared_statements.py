@@ -1,7 +1,5 @@
 """Repeated statements are prepared, and still work when their plans are lost or expire."""
 
-from __future__ import annotations
-
 import gc
 import re
 import time

@@ -1,7 +1,5 @@
 """A read-only server is an outage, but a user's read-only transaction is not."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from threading import Event

@@ -1,7 +1,5 @@
 """A change to the session is recognized wherever it is in a statement."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable.database.sessions import changes_session

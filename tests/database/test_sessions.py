@@ -1,7 +1,5 @@
 """The package works with unusual session settings, such as another IntervalStyle."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 

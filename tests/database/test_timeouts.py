@@ -1,7 +1,5 @@
 """The timeouts of a role or server apply to users' queries. The package sets its own."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import OperationalError, connection, transaction
 

@@ -1,7 +1,5 @@
 """The package works under execute wrappers and cursors that change its queries."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 
 import pytest

@@ -1,7 +1,5 @@
 """asgiref and Django can tell whether a step is a coroutine function."""
 
-from __future__ import annotations
-
 import warnings
 
 from asgiref.sync import async_to_sync, iscoroutinefunction, sync_to_async

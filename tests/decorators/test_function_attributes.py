@@ -1,7 +1,5 @@
 """The decorators preserve a function's attributes, and can't be applied twice."""
 
-from __future__ import annotations
-
 import functools
 import inspect
 

@@ -1,8 +1,5 @@
 """Annotations may use names that are imported only for type checking."""
 
-# ruff: noqa: I002
-
-import sys
 from typing import TYPE_CHECKING
 
 import pytest
@@ -15,7 +12,6 @@ if TYPE_CHECKING:
 
 
 @pytest.mark.django_db
-@pytest.mark.skipif(sys.version_info < (3, 14), reason="annotations are evaluated eagerly")
 def test_steps_and_workflows_do_not_evaluate_their_annotations():
     @step
     def double(number: Fraction) -> Fraction:

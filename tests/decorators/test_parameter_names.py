@@ -1,7 +1,5 @@
 """A function's keyword arguments never clash with the package's own parameter names."""
 
-from __future__ import annotations
-
 import pytest
 from asgiref.sync import async_to_sync
 

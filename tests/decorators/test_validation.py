@@ -1,7 +1,5 @@
 """The decorators validate their options, and check calls against the function's signature."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from functools import partial
 from typing import Any

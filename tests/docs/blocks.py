@@ -1,7 +1,5 @@
 """The fenced blocks of the README and the docs, and the shell commands in them."""
 
-from __future__ import annotations
-
 import re
 from textwrap import dedent
 from typing import NamedTuple

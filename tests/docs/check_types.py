@@ -1,7 +1,5 @@
 """Check the types of the code that new users copy, as strictly as ours: python -m tests.docs.check_types"""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """The fixtures that load a page of the docs, or code in the same form, as a project."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.docs.page import Page, python_blocks

@@ -5,8 +5,6 @@ executed when the page is loaded. Any other block is a snippet, which a test run
 the snippet needs. Each module in `tests/docs/pages` tests one page, or a part of one.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 

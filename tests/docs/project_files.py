@@ -1,7 +1,5 @@
 """Builds a reader's project from the blocks of a page, each of which names its file in its first line."""
 
-from __future__ import annotations
-
 import os
 import re
 import sys

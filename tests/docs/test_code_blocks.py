@@ -1,7 +1,5 @@
 """Every Python block of the pages is executed, and their tables and links match the code."""
 
-from __future__ import annotations
-
 import ast
 import re
 from argparse import ArgumentParser

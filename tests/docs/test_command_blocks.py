@@ -1,7 +1,5 @@
 """The commands in the docs' shell blocks, transcripts and service files run successfully."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

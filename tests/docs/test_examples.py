@@ -1,7 +1,5 @@
 """Each example works in a new project that has nothing but the blocks of its page and of the index."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

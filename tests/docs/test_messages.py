@@ -1,7 +1,5 @@
 """The messages that the manual explains exist in the code."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Erasing one person's data doesn't damage other people's runs."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import transaction
 

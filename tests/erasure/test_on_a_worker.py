@@ -1,7 +1,5 @@
 """Erasures on a real worker, which executes them at the same time as the runs that they affect."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import gather, recv, send, step, workflow

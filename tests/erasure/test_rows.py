@@ -1,7 +1,5 @@
 """erase() with rows that the database deletes, and with rows that are only marked as deleted."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from decimal import Decimal
 from uuid import UUID

@@ -4,8 +4,6 @@ It runs a worker whose steps hang at chosen points, and then kills itself. The l
 email address is the state in which the order should end.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import threading

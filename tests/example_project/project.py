@@ -1,7 +1,5 @@
 """Runs the example project in subprocesses."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """A customer uses the shop in Chromium, with a real server and a real worker."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The script `devdb.py`, and the example's DATABASE_URL. `tests/contrib/embedded` tests the server."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

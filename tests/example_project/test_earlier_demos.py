@@ -1,7 +1,5 @@
 """Runs that the example project of an earlier release has left unfinished must finish under this code."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

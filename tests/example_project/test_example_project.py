@@ -1,7 +1,5 @@
 """Runs the example project's commands in subprocesses, as a new user would."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

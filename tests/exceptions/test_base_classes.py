@@ -1,7 +1,5 @@
 """An `except` clause catches the exceptions that the reference says inherit from its class."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import exceptions

@@ -1,7 +1,5 @@
 """The errors for common beginners' mistakes say how to fix them."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from types import ModuleType

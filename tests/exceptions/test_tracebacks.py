@@ -1,7 +1,5 @@
 """Tracebacks show the failing line in `result()`, in the log and in test output."""
 
-from __future__ import annotations
-
 import logging
 import traceback
 from contextlib import chdir

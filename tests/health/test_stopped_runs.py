@@ -1,7 +1,5 @@
 """Runs that have stopped at changed arguments or a broken rule never look healthy."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Ordered runs that wait behind one that makes no progress are reported, with their key."""
 
-from __future__ import annotations
-
 import json
 import re
 from datetime import UTC, datetime, timedelta

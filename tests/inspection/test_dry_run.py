@@ -1,7 +1,5 @@
 """A dry run accepts unchanged code however the run ended, and never writes."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

@@ -1,7 +1,5 @@
 """The admin, `durable_runs` and `control` select the same runs."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """Ctrl-C and a test's time limit interrupt a dry run, but the workflow's own errors don't."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import threading

@@ -1,7 +1,5 @@
 """A dry run ends although asyncio tasks of the workflow outlive its function."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 

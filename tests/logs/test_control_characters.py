@@ -1,7 +1,5 @@
 """Users' text cannot forge a log line or control a terminal, and odd ids work or are rejected everywhere."""
 
-from __future__ import annotations
-
 import io
 import json
 import logging

@@ -1,7 +1,5 @@
 """The lines that the package's formatters write about a run."""
 
-from __future__ import annotations
-
 import json
 import logging
 import time

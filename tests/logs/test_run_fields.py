@@ -1,7 +1,5 @@
 """`RunFields` and `JSONLines` on a handler of the project."""
 
-from __future__ import annotations
-
 import json
 import logging
 from io import StringIO

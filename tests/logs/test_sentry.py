@@ -1,7 +1,5 @@
 """Sentry's SDK captures a failed run as one event with its traceback."""
 
-from __future__ import annotations
-
 import logging
 
 import pytest

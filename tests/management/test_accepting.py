@@ -1,7 +1,5 @@
 """Accepting the changed arguments of runs, with `control.accept_arguments()` and `durable_runs accept`."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from functools import partial

@@ -1,7 +1,5 @@
 """`durable_discard` removes pending work, so that a copy of a database executes nothing."""
 
-from __future__ import annotations
-
 import sys
 from datetime import timedelta
 from io import StringIO

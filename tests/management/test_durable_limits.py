@@ -1,7 +1,5 @@
 """Listing, setting and clearing limits with `durable_limits`."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

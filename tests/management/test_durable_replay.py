@@ -1,7 +1,5 @@
 """`durable_replay` checks whether the current code matches a run's history."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

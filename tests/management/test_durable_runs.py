@@ -1,7 +1,5 @@
 """Listing, inspecting, changing, exporting and importing runs with `durable_runs`."""
 
-from __future__ import annotations
-
 import json
 import re
 from datetime import timedelta

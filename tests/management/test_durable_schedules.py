@@ -1,7 +1,5 @@
 """Listing and managing schedules with `durable_schedules`."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 from io import StringIO

@@ -1,7 +1,5 @@
 """How durable_enqueue reads NAME=VALUE."""
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta

@@ -1,7 +1,5 @@
 """The commands `durable_status`, `durable_enqueue`, `durable_prune` and `durable_queues`."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys

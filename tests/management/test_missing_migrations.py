@@ -1,7 +1,5 @@
 """Commands report unapplied migrations."""
 
-from __future__ import annotations
-
 import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection

@@ -1,7 +1,5 @@
 """Lists of queues, names that match nothing, and flags that arrive as strings."""
 
-from __future__ import annotations
-
 from io import StringIO
 
 import pytest

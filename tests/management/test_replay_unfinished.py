@@ -1,7 +1,5 @@
 """`durable_replay --unfinished` checks all unfinished runs against new code, and groups the mismatches."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import json

@@ -1,7 +1,5 @@
 """An export and a dry run see one state of a run, whatever a worker does meanwhile."""
 
-from __future__ import annotations
-
 import json
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import nullcontext

@@ -1,7 +1,5 @@
 """Settings, decorators and calls read a duration that is a text, as the commands do."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from io import StringIO
 from zoneinfo import ZoneInfo

@@ -6,8 +6,6 @@ A skip's reason is free text, and a missing library can be described in any word
 accepted are listed here, and all others fail.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

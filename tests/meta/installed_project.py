@@ -4,8 +4,6 @@ It creates the tables, enqueues a workflow, and has a worker process execute it.
 `test_distributions.py` checks which files the distributions contain.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -3,8 +3,6 @@
 Usage: python -m tests.meta.report_repeats SEED FIRST_REPORT SECOND_REPORT
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from xml.etree import ElementTree

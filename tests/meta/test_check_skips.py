@@ -1,7 +1,5 @@
 """The check that ends the tests in `.ci/run`, on the reports of real pytest runs in a small project."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Continuous integration checks what the README and pyproject.toml promise."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Only the database layer opens and closes database connections."""
 
-from __future__ import annotations
-
 import ast
 import re
 

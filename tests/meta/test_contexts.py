@@ -1,7 +1,5 @@
 """A test doesn't see the context variables of the tests before it."""
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 
 import pytest

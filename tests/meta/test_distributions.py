@@ -1,7 +1,5 @@
 """The wheel and the source distribution are complete, and ready for a package index."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The package can be imported without settings or the admin, and starts without the worker."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

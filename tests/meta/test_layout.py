@@ -1,7 +1,5 @@
 """The test folders mirror the package, so that a module's tests can be found from its name."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.meta.tree import PACKAGE, ROOT

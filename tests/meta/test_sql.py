@@ -1,7 +1,5 @@
 """SQL is kept in its own files, each with a valid header."""
 
-from __future__ import annotations
-
 import ast
 import os
 import re

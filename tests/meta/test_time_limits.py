@@ -1,7 +1,5 @@
 """A test that reaches its time limit fails, whatever becomes of the exception."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The compiled German catalogue has each text that the package's Python code translates."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from gettext import GNUTranslations

@@ -1,7 +1,5 @@
 """Lists the repository's files and Python modules."""
 
-from __future__ import annotations
-
 import ast
 import gc
 import shutil

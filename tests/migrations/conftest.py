@@ -1,7 +1,5 @@
 """Fixtures that create empty databases and run management commands on them."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

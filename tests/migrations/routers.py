@@ -1,7 +1,5 @@
 """A project that keeps its workflows in a database of their own."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -3,8 +3,6 @@
 It reads the catalogs, because the output of pg_dump depends on its version.
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

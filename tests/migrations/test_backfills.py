@@ -1,7 +1,5 @@
 """StartBackfill and RequireBackfill, in migrations of the test app that `migrate` finds on disk."""
 
-from __future__ import annotations
-
 import sys
 from io import StringIO
 

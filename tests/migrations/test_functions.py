@@ -1,7 +1,5 @@
 """Each stored function and trigger is defined once, and a migration installs that definition."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The migrations can be applied, reversed and applied again."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import psycopg

@@ -1,7 +1,5 @@
 """Workers that are older than the previous release never run on today's schema."""
 
-from __future__ import annotations
-
 import json
 import signal
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """If the default database isn't PostgreSQL, another can hold the runs without a router."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A database of any release ends with the schema of a new one, and its tables can be migrated back."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

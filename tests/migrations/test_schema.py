@@ -1,7 +1,5 @@
 """The schema handles large sequence values and restricted roles, and rejects invalid rows."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import IntegrityError, connection
 

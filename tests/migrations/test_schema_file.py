@@ -1,7 +1,5 @@
 """docs/schema.sql shows the schema that the migrations create."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.migrations.schema_dump import COMMAND, SCHEMA_FILE, dump_schema

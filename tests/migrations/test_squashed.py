@@ -1,7 +1,5 @@
 """A new database applies the squashed migration, and an existing one applies the original migrations."""
 
-from __future__ import annotations
-
 import pytest
 
 pytestmark = pytest.mark.slow

@@ -1,7 +1,5 @@
 """Setting, editing, validating and clearing limits."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """DURABLE["LIMITS"] declares the limits of keys, by the same rules as DURABLE["QUEUES"]."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Runs restored from a dump keep their order, ahead of runs that are enqueued later."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 

@@ -1,7 +1,5 @@
 """`migrate` creates the default queue and the queues declared in the settings."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """`migrate` and a starting worker repair the sequences and transaction ids of a restored database."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """Limits and queues are saved in the workers' database, regardless of the project's routers."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import connection
 

@@ -1,7 +1,5 @@
 """Each status change sends `transition` once per run, inside its transaction."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Sample exception classes with custom arguments, attributes or broken methods."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -1,7 +1,5 @@
 """Sample values of every serializable type, and a strict comparison for them."""
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import functools
@@ -10,14 +8,13 @@ from collections import namedtuple
 from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from pathlib import Path, PurePosixPath, PureWindowsPath
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from hypothesis import strategies as st
 from pydantic import AnyUrl, BaseModel, HttpUrl, RootModel
 
-Content = TypeVar("Content")
 MAX_BYTES = 8 * 1024 * 1024
 
 
@@ -82,11 +79,11 @@ class Loaded(dict):  # type: ignore[type-arg]
 
 
 @dataclasses.dataclass
-class Box(Generic[Content]):
+class Box[Content]:
     held: Content
 
 
-class Reply(BaseModel, Generic[Content], extra="allow"):
+class Reply[Content](BaseModel, extra="allow"):
     content: Content
     comment: Any = None
     _request: Any = None
@@ -124,7 +121,7 @@ def same(left: Any, right: Any) -> bool:
     if isinstance(left, dict):
         return same(list(left.items()), list(right.items()))
     if isinstance(left, list | tuple):
-        return len(left) == len(right) and all(map(same, left, right))
+        return len(left) == len(right) and all(map(same, left, right, strict=True))
     if isinstance(left, set | frozenset):
         return len(left) == len(right) and all(any(same(a, b) for b in right) for a in left)
     if isinstance(left, datetime | time):

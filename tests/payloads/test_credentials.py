@@ -1,7 +1,5 @@
 """A stored error masks the known credentials wherever they occur, and leaves what its handler may need."""
 
-from __future__ import annotations
-
 import base64
 import re
 import socket

@@ -1,7 +1,5 @@
 """Objects attached to an exception are still readable after it is stored and restored."""
 
-from __future__ import annotations
-
 import json
 import time
 from array import array

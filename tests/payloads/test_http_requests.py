@@ -1,7 +1,5 @@
 """The secrets of a failed HTTP request are masked in the stored error, and the rest stays readable."""
 
-from __future__ import annotations
-
 from urllib.error import HTTPError
 from urllib.parse import parse_qs
 

@@ -1,7 +1,5 @@
 """Deserializing imports the project's classes by name, but never imports a script."""
 
-from __future__ import annotations
-
 import json
 import sys
 

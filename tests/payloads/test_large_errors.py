@@ -1,7 +1,5 @@
 """Any error is stored with bounded work. What fits comes back whole, and a note names what was left out."""
 
-from __future__ import annotations
-
 import sys
 from collections import defaultdict
 from dataclasses import dataclass, field

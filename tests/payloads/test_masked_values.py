@@ -1,7 +1,5 @@
 """A run can report an error that has masks, but can't pass on a masked value as if it were real."""
 
-from __future__ import annotations
-
 import json
 import re
 import traceback

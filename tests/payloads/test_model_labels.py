@@ -1,7 +1,5 @@
 """A run that refers to a renamed model waits until DURABLE["RENAMED_MODELS"] maps the old label."""
 
-from __future__ import annotations
-
 from contextlib import contextmanager, suppress
 from io import StringIO
 

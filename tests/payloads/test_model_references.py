@@ -1,7 +1,5 @@
 """Serializing model instances and Django's string types."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Stored values may name the package's classes under the modules that used to define them."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Options, Status, StepContext, control

@@ -1,7 +1,5 @@
 """Which changes to a dataclass, a pydantic model or a path stop a replay."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path

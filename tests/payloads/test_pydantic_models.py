@@ -1,7 +1,5 @@
 """Pydantic models, their URLs and paths come back equal, or are refused with the name of the field."""
 
-from __future__ import annotations
-
 import json
 import threading
 import typing

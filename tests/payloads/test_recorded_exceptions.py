@@ -1,7 +1,5 @@
 """Any exception can be stored, and is restored with its own type where that is safe."""
 
-from __future__ import annotations
-
 import asyncio
 import importlib
 import json

@@ -1,7 +1,5 @@
 """`DURABLE["REDACT"]` changes how payloads are displayed, but not how they are stored."""
 
-from __future__ import annotations
-
 import json
 import logging
 from datetime import timedelta

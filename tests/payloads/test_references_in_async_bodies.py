@@ -1,7 +1,5 @@
 """Model instances are fetched in advance for async code, which can't load them lazily."""
 
-from __future__ import annotations
-
 import pytest
 from asgiref.sync import async_to_sync
 from django.db import connection

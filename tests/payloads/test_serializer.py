@@ -1,7 +1,5 @@
 """A value is either restored unchanged, or rejected with a clear error before any query."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

@@ -1,7 +1,5 @@
 """Stored instances are rebuilt without their constructors, or rejected if their class no longer fits."""
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import sys

@@ -1,7 +1,5 @@
 """Exceptions and models of popular libraries are restored intact. Each test needs its library."""
 
-from __future__ import annotations
-
 from email.message import Message
 from importlib import import_module
 from io import BytesIO

@@ -1,7 +1,5 @@
 """Reading a payload or a form field never executes code that it names."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter, OrderedDict, defaultdict, deque
 from dataclasses import dataclass

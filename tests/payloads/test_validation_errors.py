@@ -1,7 +1,5 @@
 """A stored ValidationError keeps its messages, fields, codes and parameters."""
 
-from __future__ import annotations
-
 from itertools import chain
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Every call that stores a value preserves it, or raises a clear error if it can't be serialized."""
 
-from __future__ import annotations
-
 import sys
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """Examples of how the planner picks runs, asks for more rows and reports full limits."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable.planner.capacity import END, HEAD, Candidate, FreeCapacity, PartitionCapacity, Position

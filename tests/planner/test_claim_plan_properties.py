@@ -1,7 +1,5 @@
 """The planner matches the reference implementation on random queues. A failure shows its seed."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from itertools import pairwise

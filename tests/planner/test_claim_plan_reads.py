@@ -1,7 +1,5 @@
 """The planner reads few rows, even from large queues in an unfavourable order."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Contradictory limits are rejected with an error that names the field."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """The description of the limits that stopped a claim."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable.planner.ordering import NAMED, StoppedBy

@@ -1,7 +1,5 @@
 """Checks the claim's reference implementation against examples and a closed formula."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 

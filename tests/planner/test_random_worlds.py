@@ -1,7 +1,5 @@
 """The simulated queues behave like the database, and exercise every rule of the planner."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from django_durable.planner.bounds import Exclusions

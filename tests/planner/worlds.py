@@ -3,8 +3,6 @@
 `Claim` runs the claim loop on them, without a database.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace

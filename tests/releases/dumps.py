@@ -1,7 +1,5 @@
 """Restore the dumps of released versions into databases of their own."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -4,8 +4,6 @@ In a worktree of the release, with this folder copied into its tests, and with t
 DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.12.0.sql
 """
 
-from __future__ import annotations
-
 import os
 import re
 import signal

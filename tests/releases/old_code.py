@@ -1,7 +1,5 @@
 """The code of the previous release, taken from the Git history."""
 
-from __future__ import annotations
-
 import atexit
 import compileall
 import io
@@ -41,7 +39,7 @@ def extract(release: str, *other_paths: str, compiled: bool = True) -> Path:
     command = ["git", "-C", str(ROOT), "archive", "--format=zip", COMMITS[release], PACKAGE, *other_paths]
     try:
         archive = subprocess.run(command, capture_output=True, check=True).stdout
-    except (FileNotFoundError, subprocess.CalledProcessError):
+    except FileNotFoundError, subprocess.CalledProcessError:
         pytest.skip(f"needs Git, and a history that includes release {release} ({COMMITS[release]})")
     folder = Path(tempfile.mkdtemp(prefix=f"durable-{release}-"))
     atexit.register(shutil.rmtree, folder)

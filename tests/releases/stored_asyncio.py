@@ -1,7 +1,5 @@
 """The async workflows that are in the dumps from 0.6.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 import asyncio
 
 from django_durable import arecv, step, workflow

@@ -3,15 +3,14 @@
 They were recorded with the backport's classes. The imports below have followed the upgrade step since.
 """
 
-from __future__ import annotations
-
 import asyncio
 
+from django.tasks import TaskResultStatus
+from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
 from django.test import override_settings
 
 from django_durable import arecv, recv, step, workflow
 from django_durable.tasks import task
-from django_durable.tasks.contract import InvalidTask, TaskResultDoesNotExist, TaskResultStatus
 from tests.releases.stored_features import perform, record
 from tests.releases.stored_schedules import TASKS
 

@@ -1,7 +1,5 @@
 """The async parent that is in the dumps from 0.5.0 on. Leave it as it is."""
 
-from __future__ import annotations
-
 import asyncio
 
 from django_durable import agather, workflow

@@ -1,7 +1,5 @@
 """The encrypted runs that are in the dumps from 0.4.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 from base64 import urlsafe_b64encode
 
 from cryptography.fernet import Fernet

@@ -1,7 +1,5 @@
 """The run of the person who is being erased in the dumps from 0.5.0 on. Leave it as it is."""
 
-from __future__ import annotations
-
 from uuid import UUID
 
 from django_durable import recv, step, workflow

@@ -1,7 +1,5 @@
 """Errors with a masked request or a cut list, in the dumps from 0.10.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 import requests
 
 from django_durable import recv, step, workflow

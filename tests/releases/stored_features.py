@@ -1,7 +1,5 @@
 """The workflows and the task that are in the dumps from 0.3.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import timedelta
 

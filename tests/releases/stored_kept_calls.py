@@ -1,7 +1,5 @@
 """The async runs whose retries keep calls, in the dumps from 0.9.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 import asyncio
 
 from django_durable import arecv, workflow

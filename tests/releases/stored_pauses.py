@@ -1,7 +1,5 @@
 """The workflow that is paused by name in the dumps from 0.6.0 on. Leave it as it is."""
 
-from __future__ import annotations
-
 from django_durable import recv, workflow
 from tests.releases.stored_features import record
 

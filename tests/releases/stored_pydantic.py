@@ -1,7 +1,5 @@
 """The runs that hold pydantic models, URLs and paths, in the dumps from 0.9.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from decimal import Decimal
 from pathlib import Path, PureWindowsPath

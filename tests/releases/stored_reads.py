@@ -1,7 +1,5 @@
 """The workflows whose functions use rows, in the dumps from 0.11.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 from django_durable import recv, step, workflow
 from tests.releases.stored_features import record
 from tests.testapp.models import Owner

@@ -3,8 +3,6 @@
 Leave them as they are.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 from django.test import override_settings

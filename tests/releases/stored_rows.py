@@ -1,7 +1,5 @@
 """The runs about rows that are in the dumps from 0.4.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 from uuid import UUID
 
 from django_durable import recv, workflow

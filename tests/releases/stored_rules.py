@@ -3,8 +3,6 @@
 Leave them as they are.
 """
 
-from __future__ import annotations
-
 from django.core.mail import send_mail
 from django.utils import timezone
 

@@ -1,7 +1,5 @@
 """The schedule and the task that are in the dumps from 0.2.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from django.test import override_settings

@@ -1,7 +1,5 @@
 """Tasks with `at_most_once`, an order or a schedule, in the dumps from 0.10.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 import os
 import signal
 

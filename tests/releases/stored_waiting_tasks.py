@@ -1,7 +1,5 @@
 """The tasks that sleep or wait for another task, in the dumps from 0.11.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 from django.test import override_settings
 
 from django_durable import retrieve, sleep

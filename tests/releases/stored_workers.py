@@ -1,7 +1,5 @@
 """The runs with what only a worker leaves behind, in the dumps from 0.9.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 import logging
 import os
 import signal

@@ -1,7 +1,5 @@
 """The workflows whose runs are in the dumps. Later releases go on with them: leave them as they are."""
 
-from __future__ import annotations
-
 import asyncio
 import dataclasses
 import enum

@@ -1,7 +1,5 @@
 """Each public name of the previous release has a test, and is unchanged unless the changelog says so."""
 
-from __future__ import annotations
-
 import ast
 import re
 import subprocess

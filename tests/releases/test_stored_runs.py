@@ -1,7 +1,5 @@
 """A database from an earlier release is fully readable after `migrate`, and its runs continue."""
 
-from __future__ import annotations
-
 import io
 import json
 import logging

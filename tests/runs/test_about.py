@@ -1,7 +1,5 @@
 """Runs linked to a model instance with `about`: finding them, and cancelling them on delete."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from functools import partial
 from io import StringIO

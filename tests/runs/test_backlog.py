@@ -1,7 +1,5 @@
 """Waiting runs that are due are part of their queue's backlog, wherever that is shown."""
 
-from __future__ import annotations
-
 import json
 from datetime import timedelta
 from io import StringIO

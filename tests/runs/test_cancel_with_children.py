@@ -1,7 +1,5 @@
 """A cascading cancel reaches all descendants, even those of finished children."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, control

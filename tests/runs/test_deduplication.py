@@ -1,7 +1,5 @@
 """Only one active run per queue holds a deduplication id, and releases it when it ends."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

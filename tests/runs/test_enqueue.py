@@ -1,7 +1,5 @@
 """`enqueue()` stores a run with its options, in the caller's transaction."""
 
-from __future__ import annotations
-
 import logging
 from datetime import UTC, datetime, timedelta, timezone
 from decimal import Decimal

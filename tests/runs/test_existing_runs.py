@@ -1,7 +1,5 @@
 """Enqueueing an existing run: when it starts, and which options a debounced run keeps."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """A repeated call is recognized after a change of the serializer, the secret key or a model's label."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode, b64encode
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Forking and rewinding runs of older releases, which numbered each asyncio task's calls separately."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

@@ -1,7 +1,5 @@
 """An id identifies one run of one workflow, however often it is enqueued."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Options, Status, control, enqueue_by_name, retrieve, workflow

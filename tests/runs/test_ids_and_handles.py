@@ -1,7 +1,5 @@
 """Commands and filters accept single values, handles and lists, and reject other types."""
 
-from __future__ import annotations
-
 import pytest
 from asgiref.sync import async_to_sync
 

@@ -1,7 +1,5 @@
 """Invalid input is rejected before any query, so the caller's transaction stays usable."""
 
-from __future__ import annotations
-
 import math
 import re
 from datetime import UTC, date, datetime, timedelta

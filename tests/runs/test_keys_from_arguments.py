@@ -1,7 +1,5 @@
 """Key templates in the decorator are filled from the arguments of each call."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

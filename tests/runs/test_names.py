@@ -1,7 +1,5 @@
 """Names with special characters are stored and matched unchanged, and never interpreted as SQL."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import connection
 

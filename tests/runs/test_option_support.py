@@ -1,7 +1,5 @@
 """Each way to start a run stores exactly the options that it supports, as declared in core/options.py."""
 
-from __future__ import annotations
-
 from dataclasses import fields
 from datetime import UTC, datetime, timedelta
 from inspect import signature
@@ -121,7 +119,7 @@ def is_carried(name, way, client):
         run = WorkflowStatus.objects.get(
             pk=start(way, {name: SAMPLES[name], **REQUIRES.get(name, {})}, client)
         )
-    except (InvalidOption, InvalidSchedule, TypeError):
+    except InvalidOption, InvalidSchedule, TypeError:
         if name in SUPPORTED[way]:
             raise
         return False

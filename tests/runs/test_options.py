@@ -1,7 +1,5 @@
 """All enqueue functions store options in the same way."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from typing import Any
 

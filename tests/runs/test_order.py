@@ -1,7 +1,5 @@
 """Ordered runs keep their order when a command enqueues several of them again."""
 
-from __future__ import annotations
-
 import pytest
 from django.urls import reverse
 

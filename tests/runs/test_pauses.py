@@ -1,7 +1,5 @@
 """Pausing a workflow or a task by its name."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from io import StringIO
 

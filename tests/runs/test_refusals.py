@@ -1,7 +1,5 @@
 """The API, the management commands and the admin allow the same actions on a run."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 from io import StringIO

@@ -1,7 +1,5 @@
 """A run that is restarted or copied keeps its options, or the command is refused."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from functools import partial
 

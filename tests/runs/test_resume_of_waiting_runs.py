@@ -1,7 +1,5 @@
 """A run that was stopped during a wait continues from that wait when it is resumed."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import (

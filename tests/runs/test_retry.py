@@ -1,7 +1,5 @@
 """Retrying a failed run repeats the call that failed and everything after it."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """A deleted run that is still executing can't affect a new run with the same id."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import (

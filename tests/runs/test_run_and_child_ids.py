@@ -1,7 +1,5 @@
 """Generated ids sort by time, whatever the clock and the threads do."""
 
-from __future__ import annotations
-
 import time
 import uuid
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """A run that has absorbed a call about other rows isn't cancelled for one of them."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, recv, retrieve, send, workflow

@@ -1,7 +1,5 @@
 """The SQL functions enqueue runs and send messages with the same validation as Python."""
 
-from __future__ import annotations
-
 import json
 import re
 from datetime import timedelta

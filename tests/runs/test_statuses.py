@@ -1,7 +1,5 @@
 """Each command applies only to the statuses that the transition table allows."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

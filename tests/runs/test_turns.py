@@ -1,7 +1,5 @@
 """Ordered runs, and runs that follow or replace another, start only when the runs ahead have stopped."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 

@@ -3,8 +3,6 @@
 There is one intended difference: a repeated local time occurs once here, and twice in croniter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo

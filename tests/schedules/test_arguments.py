@@ -1,7 +1,5 @@
 """A schedule passes paths and pydantic models to its runs."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from pathlib import Path
 

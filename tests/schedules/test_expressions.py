@@ -1,7 +1,5 @@
 """How cron expressions are read and described."""
 
-from __future__ import annotations
-
 import calendar
 import random
 from datetime import UTC, datetime, timedelta

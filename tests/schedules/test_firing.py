@@ -1,7 +1,5 @@
 """A due schedule starts exactly one run, and a broken schedule doesn't block the others."""
 
-from __future__ import annotations
-
 import random
 import re
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """Occurrences and pauses survive late workers, deploys, backfills and jitter."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from io import StringIO
 

@@ -1,7 +1,5 @@
 """Computing a schedule's occurrences, especially around daylight saving time."""
 
-from __future__ import annotations
-
 import random
 from datetime import UTC, datetime, timedelta
 from itertools import islice, pairwise

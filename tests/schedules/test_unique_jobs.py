@@ -1,7 +1,5 @@
 """With catch_up="all", and in a backfill, the occurrences of a unique job execute one at a time."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime, timedelta
 
@@ -15,7 +13,6 @@ from django_durable.models import Schedule, WorkflowStatus
 from django_durable.schedules.firing import Scheduler
 from django_durable.testing import advance, drain
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 DAY = timedelta(days=1)
 OPTIONS = {

@@ -1,7 +1,5 @@
 """A fixture that declares the task `bill` again and again, as deploys with other options would."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest
@@ -12,7 +10,6 @@ from tests.support.declarations import undeclare
 
 @pytest.fixture
 def deploy(settings, monkeypatch):
-    pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
     from django_durable.tasks import task
 
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "QUEUES": []}}

@@ -1,7 +1,5 @@
 """An isolated step, a worker for it, and checks of whether a process has ended."""
 
-from __future__ import annotations
-
 import os
 from datetime import date
 
@@ -35,5 +33,5 @@ def is_running(pid):
     try:
         with open(f"/proc/{pid}/stat") as file:
             return file.read().rpartition(")")[2].split()[0] != "Z"
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return False

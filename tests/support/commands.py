@@ -1,7 +1,5 @@
 """Calls management commands and returns their output."""
 
-from __future__ import annotations
-
 import json
 from argparse import _SubParsersAction
 from io import StringIO

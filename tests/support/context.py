@@ -1,7 +1,5 @@
 """A hook for DURABLE["CONTEXT"] that carries the name of a tenant."""
 
-from __future__ import annotations
-
 from contextlib import contextmanager
 from contextvars import ContextVar
 

@@ -1,7 +1,5 @@
 """Makes claims count the runs in flight in one particular way, even in a small queue."""
 
-from __future__ import annotations
-
 from django_durable.claims import in_flight
 
 # The length of the first scan, and how far each lookup continues it.

@@ -1,7 +1,5 @@
 """Simulates crashes and outages between the steps of a workflow, where `crash_at` cannot inject one."""
 
-from __future__ import annotations
-
 from django.db import connection
 
 from django_durable.testing import drain

@@ -1,7 +1,5 @@
 """Unregisters workflows, to simulate a deploy that removes or replaces them."""
 
-from __future__ import annotations
-
 from django_durable.registry import workflows
 
 

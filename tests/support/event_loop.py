@@ -1,7 +1,5 @@
 """The `worker` fixture: a worker's event loop, without its poller."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Iterator

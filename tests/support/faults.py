@@ -1,7 +1,5 @@
 """Injects database errors with a trigger that fails chosen writes a given number of times."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

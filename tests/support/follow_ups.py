@@ -1,7 +1,5 @@
 """The `shop` fixture, whose workflow has undos and a failure handler."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

@@ -1,7 +1,5 @@
 """Runs that look as if a worker of an earlier release had begun them."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 from django_durable.models import WorkflowStatus

@@ -1,7 +1,5 @@
 """Modules for code that a test executes from a string."""
 
-from __future__ import annotations
-
 from importlib.abc import Loader
 from importlib.machinery import ModuleSpec
 from importlib.util import module_from_spec

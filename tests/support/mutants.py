@@ -1,7 +1,5 @@
 """Temporarily changes one of the package's statements or functions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A slow, simple reference implementation of the claim, which the planner is compared with."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 
 from django_durable.planner.capacity import Candidate, FreeCapacity

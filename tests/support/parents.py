@@ -1,7 +1,5 @@
 """The ways in which a parent can wait for many children."""
 
-from __future__ import annotations
-
 import asyncio
 
 from django_durable import wait_first, workflow

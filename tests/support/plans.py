@@ -3,8 +3,6 @@
 For each state of the tables and each statement, it gives the plan, the indexes used and the buffers touched.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

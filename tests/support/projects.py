@@ -1,7 +1,5 @@
 """Source code to add to the temporary projects of tests/system/production_stack."""
 
-from __future__ import annotations
-
 SETTINGS = """
 INSTALLED_APPS += ["django_durable.contrib.celery"]
 CELERY_BROKER_URL = "memory://"

@@ -1,7 +1,5 @@
 """Stores a queue's state in the database, and computes what a claim should take from it."""
 
-from __future__ import annotations
-
 import json
 import random
 from collections import Counter

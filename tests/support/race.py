@@ -4,14 +4,12 @@ Nothing depends on timing: one side continues only when PostgreSQL reports that 
 never waits in the server, so it counts as blocked once it pauses before another attempt.
 """
 
-from __future__ import annotations
-
 import sys
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, TimeoutError, wait
 from contextlib import contextmanager
-from typing import Any, TypeVar
+from typing import Any
 
 from django.db import connection, connections, transaction
 
@@ -19,8 +17,6 @@ from django_durable.runs.writer import Writer
 
 LONGEST = 30  # seconds until a side that hangs fails its test
 GLANCE = 0.002  # seconds between two looks at a side that is not blocked yet
-
-T = TypeVar("T")
 
 
 class Side:
@@ -32,13 +28,13 @@ class Side:
         self._ident = self.do(threading.get_ident)
         self.pid: int = self.do(_own_pid)
 
-    def start(self, call: Callable[..., T], *args: Any, **kwargs: Any) -> Future[T]:
+    def start[T](self, call: Callable[..., T], *args: Any, **kwargs: Any) -> Future[T]:
         return self._thread.submit(call, *args, **kwargs)
 
-    def do(self, call: Callable[..., T], *args: Any, **kwargs: Any) -> T:
+    def do[T](self, call: Callable[..., T], *args: Any, **kwargs: Any) -> T:
         return self.start(call, *args, **kwargs).result(LONGEST)
 
-    def blocked(self, call: Callable[..., T], *args: Any, **kwargs: Any) -> Future[T]:
+    def blocked[T](self, call: Callable[..., T], *args: Any, **kwargs: Any) -> Future[T]:
         """Begin a call, and return once it waits for a lock that another session holds."""
         future = self.start(call, *args, **kwargs)
         for _ in range(int(LONGEST / GLANCE)):
@@ -84,17 +80,19 @@ class Race:
         return self.sides[-1]
 
     @contextmanager
-    def holding(self, call: Callable[..., T], *args: Any, commits: bool = True, **kwargs: Any) -> Iterator[T]:
+    def holding[T](
+        self, call: Callable[..., T], *args: Any, commits: bool = True, **kwargs: Any
+    ) -> Iterator[T]:
         """Do it in a transaction that stays open until the block ends."""
         first = self.side()
         first.begin()
         yield first.do(call, *args, **kwargs)
         first.commit() if commits else first.rollback()
 
-    def blocked(self, call: Callable[..., T], *args: Any, **kwargs: Any) -> Future[T]:
+    def blocked[T](self, call: Callable[..., T], *args: Any, **kwargs: Any) -> Future[T]:
         return self.side().blocked(call, *args, **kwargs)
 
-    def at_once(self, calls: list[Callable[[], T]]) -> list[T | BaseException]:
+    def at_once[T](self, calls: list[Callable[[], T]]) -> list[T | BaseException]:
         """Let all sides go together; what each returned or raised."""
         sides = [self.side() for _ in calls]
         futures = [side.start(call) for side, call in zip(sides, calls, strict=True)]

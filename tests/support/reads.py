@@ -1,7 +1,5 @@
 """Measures how much queries read, and creates the dead rows that make them read more."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 

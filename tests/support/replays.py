@@ -1,7 +1,5 @@
 """Records a run, deploys other code under its name, and replays it."""
 
-from __future__ import annotations
-
 from io import StringIO
 
 import pytest

@@ -1,7 +1,5 @@
 """Locks the row of a run, as a competing transaction would."""
 
-from __future__ import annotations
-
 from django_durable.models import WorkflowStatus
 
 

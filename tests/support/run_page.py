@@ -1,7 +1,5 @@
 """Reads what the admin shows on the page of a run."""
 
-from __future__ import annotations
-
 import re
 
 from django.urls import reverse

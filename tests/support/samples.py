@@ -1,7 +1,5 @@
 """Values that are awkward to store or to restore."""
 
-from __future__ import annotations
-
 STRANGE = [
     "it's",
     'say "x"',

@@ -1,7 +1,5 @@
 """Distributes the tests among xdist's processes, starting with the longest."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Identifies the package's statements in captured queries, whether or not they were prepared."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Any

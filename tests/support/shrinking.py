@@ -5,8 +5,6 @@ construct accepts any parts, and any number of them from one upwards, so a progr
 removed from it. The simplest kind is "async_step".
 """
 
-from __future__ import annotations
-
 import json
 import os
 import time

@@ -1,7 +1,5 @@
 """A monotonic clock that moves only when a test moves it, so that the speed of the machine does not count."""
 
-from __future__ import annotations
-
 import pytest
 
 

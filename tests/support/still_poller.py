@@ -1,7 +1,5 @@
 """A poller that acts only when the test tells it to, with slots that execute nothing."""
 
-from __future__ import annotations
-
 from uuid import UUID
 
 from django.db.models.functions import Now

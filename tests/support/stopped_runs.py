@@ -1,7 +1,5 @@
 """Creates runs that have stopped at changed arguments, or because their code breaks a rule."""
 
-from __future__ import annotations
-
 from django.contrib.auth.models import Group
 
 from django_durable import Status, recv, send, step, workflow

@@ -1,7 +1,5 @@
 """The source code of a project with django-tenants, and a way to run scripts in it."""
 
-from __future__ import annotations
-
 import json
 
 SETTINGS = """

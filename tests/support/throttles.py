@@ -1,7 +1,5 @@
 """Controls how many notifications a test may send."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 import pytest

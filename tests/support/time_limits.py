@@ -3,8 +3,6 @@
 pytest-timeout raises it wherever the test happens to be. A workflow, for example, records it as its error.
 """
 
-from __future__ import annotations
-
 import signal
 import traceback
 from collections.abc import Generator

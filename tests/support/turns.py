@@ -1,7 +1,5 @@
 """Enqueues and claims runs that take turns."""
 
-from __future__ import annotations
-
 import json
 
 from django_durable.worker.maintenance.timers import enqueue_delayed

@@ -1,23 +1,18 @@
 """Waits for a condition. This module doesn't need Django, so any script can import it."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
 LONGEST = 30.0  # seconds; only a failing test waits that long
 GLANCE = 0.02
 LONGEST_PAUSE = 0.25
-
-T = TypeVar("T")
 
 
 class StillFalse(AssertionError):
     """The condition didn't come true in time."""
 
 
-def until(condition: Callable[[], T], seconds: float = LONGEST, interval: float = GLANCE) -> T:
+def until[T](condition: Callable[[], T], seconds: float = LONGEST, interval: float = GLANCE) -> T:
     """Wait until the function returns a true value, and return that value.
 
     The pauses grow during a long wait, because each call may cost a query or a new connection.

@@ -8,8 +8,6 @@ read only their database and `DURABLE` from their environment. The other parents
 so their children can load any project. These take the arguments of `python`, beginning with `-c` or `-m`.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import importlib

@@ -1,7 +1,5 @@
 """Runs a worker's background jobs once, for tests that need their effects."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from uuid import UUID

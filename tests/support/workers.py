@@ -1,7 +1,5 @@
 """Helpers that start worker processes and observe their work."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """A worker's writer for tests that have no worker loop."""
 
-from __future__ import annotations
-
 from django_durable.worker.services.base import Service
 from django_durable.worker.services.writer import ResultWriter
 

@@ -1,7 +1,5 @@
 """The work of erase(), the deep health check and a dry run of fork grows no faster than their input."""
 
-from __future__ import annotations
-
 from contextlib import contextmanager
 from io import StringIO
 

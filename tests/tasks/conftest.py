@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from inspect import iscoroutinefunction
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """The workflow that the tasks of jobs.py enqueue."""
 
-from __future__ import annotations
-
 from django_durable import workflow, workflow_id
 
 done: list[object] = []

@@ -1,7 +1,5 @@
 """Tasks that call a function of the test with their context. Import them once TASKS is set."""
 
-from __future__ import annotations
-
 from django_durable import workflow
 from django_durable.tasks import task
 

@@ -1,7 +1,5 @@
 """The tasks of the tests in this folder. Import it only once TASKS is set."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Tasks that make the calls which need a workflow. A process can import them too."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from django.test import override_settings

@@ -1,7 +1,5 @@
 """Tasks that call a function of the test with the number of their attempt. Import them once TASKS is set."""
 
-from __future__ import annotations
-
 from django_durable.tasks import task
 
 RETRIED = {"max_attempts": 4, "interval": 600, "backoff": 1, "takes_context": True}

@@ -1,7 +1,5 @@
 """A task's pages in the admin speak of a task, and leave out what it doesn't have."""
 
-from __future__ import annotations
-
 import pytest
 from django.utils.html import strip_tags
 

@@ -1,7 +1,5 @@
 """A task accepts a QueryDict, unless that would lose values."""
 
-from __future__ import annotations
-
 from collections import OrderedDict, deque
 from http import HTTPStatus
 from importlib import import_module
@@ -12,7 +10,6 @@ from django.utils.datastructures import MultiValueDict
 
 from django_durable.exceptions import NotSerializable
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 

@@ -1,7 +1,5 @@
 """A task with at_most_once=True fails after an interruption, instead of starting again."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from functools import partial
@@ -9,6 +7,8 @@ from io import StringIO
 
 import pytest
 from asgiref.sync import sync_to_async
+from django.tasks import task_backends
+from django.tasks.signals import task_started
 
 from django_durable import (
     Status,
@@ -32,7 +32,6 @@ from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
 from tests.support.waiting import until
 
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 commits = pytest.mark.django_db(transaction=True)
 
@@ -233,11 +232,11 @@ def test_a_task_whose_worker_is_lost_before_its_first_line_is_still_executed(enq
 def test_a_task_that_meets_an_outage_before_its_first_line_is_still_executed(enqueue_as):
     work = Work()
     run = enqueue_as("once", work)
-    contract.task_started.connect(receiver := lambda **_: lose_connection())
+    task_started.connect(receiver := lambda **_: lose_connection())
     try:
         drain()
     finally:
-        contract.task_started.disconnect(receiver)
+        task_started.disconnect(receiver)
     assert (run.result_now, work.starts) == ("done", 1)
 
 
@@ -255,7 +254,7 @@ def test_the_default_of_the_backend_applies_unless_the_task_overrides_it(
     enqueue_as, settings, task_name, starts
 ):
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": {"at_most_once": True}}}
-    assert contract.task_backends["default"].check() == []
+    assert task_backends["default"].check() == []
     work = Work(die)
     enqueue_as(task_name, work)
     drain()
@@ -285,7 +284,7 @@ def test_the_option_is_checked_and_cannot_be_changed_for_one_call(interrupted, s
     with pytest.raises(TypeError, match="@task"):
         interrupted.ordinary.using(at_most_once=True)
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": {"at_most_once": "yes"}}}
-    assert ["at_most_once" in each.msg for each in contract.task_backends["default"].check()] == [True]
+    assert ["at_most_once" in each.msg for each in task_backends["default"].check()] == [True]
 
 
 def test_a_failure_frees_the_key_of_a_unique_task(interrupted):

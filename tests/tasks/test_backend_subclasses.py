@@ -1,7 +1,5 @@
 """Every way to enqueue a task passes through the `enqueue()` of a subclass of the backend, once."""
 
-from __future__ import annotations
-
 import pytest
 from asgiref.sync import async_to_sync
 
@@ -11,7 +9,6 @@ from django_durable.tasks import DurableBackend
 from django_durable.testing import drain, enqueued
 from tests.support.child_processes import burst
 
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 CALLS = [((10,), {}), ((20,), {})]
 

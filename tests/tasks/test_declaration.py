@@ -1,7 +1,5 @@
 """What this package's @task adds to Django's: typed arguments, names, direct calls and retries."""
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
@@ -10,6 +8,7 @@ from uuid import UUID
 
 import pytest
 from asgiref.sync import async_to_sync
+from django.tasks.exceptions import InvalidTask
 from django.utils import timezone
 
 from django_durable import agather, arecv, control, enqueue_by_name, gather, recv, send, workflow
@@ -22,7 +21,6 @@ from django_durable.exceptions import (
 from django_durable.models import WorkflowStatus
 from django_durable.testing import assert_enqueued, drain, shift
 
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 CART = UUID(int=7)
@@ -219,5 +217,5 @@ def test_a_task_is_retried_after_the_default_delay_if_its_backoff_function_raise
 
 def test_a_retry_interval_cannot_exceed_the_max_interval_in_settings(jobs, settings):
     settings.TASKS = {"default": {**settings.TASKS["default"], "OPTIONS": {"max_interval": 60}}}
-    with pytest.raises(contract.InvalidTask, match="longer than max_interval"):
+    with pytest.raises(InvalidTask, match="longer than max_interval"):
         jobs.task(interval=120)(finish)

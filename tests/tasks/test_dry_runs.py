@@ -1,7 +1,5 @@
 """A dry run doesn't call a task, whose function would do its work."""
 
-from __future__ import annotations
-
 from io import StringIO
 
 import pytest
@@ -11,7 +9,6 @@ from django_durable import control, send
 from django_durable.testing import drain
 from tests.testapp.workflows import echo
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 

@@ -1,8 +1,7 @@
 """A unique task can run after its duplicate or replace it, depending on `on_duplicate`."""
 
-from __future__ import annotations
-
 import pytest
+from django.tasks.exceptions import InvalidTask
 
 from django_durable import Options, enqueue_by_name, retrieve, workflow
 from django_durable.exceptions import Deduplicated, InvalidOption, TransitionRefused
@@ -11,7 +10,6 @@ from django_durable.testing import drain, shift
 from tests.support.turns import claim, claim_only
 from tests.system.races.executions import end
 
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 
@@ -57,7 +55,7 @@ def test_a_call_by_name_is_a_duplicate_of_an_equal_call(jobs):
 
 
 def test_unique_refuses_the_name_of_a_parameter_without_braces(jobs):
-    with pytest.raises(contract.InvalidTask, match=r'Write unique="\{region\}"'):
+    with pytest.raises(InvalidTask, match=r'Write unique="\{region\}"'):
         jobs.bill.using(unique="region")
 
 
@@ -135,5 +133,5 @@ def test_a_workflow_that_enqueues_a_task_twice_with_on_duplicate_replace_cancels
 
 @pytest.mark.parametrize("options", [{"on_duplicate": "follow"}, {"on_duplicate": "skip", "unique": True}])
 def test_the_on_duplicate_option_requires_a_unique_task_and_a_valid_policy(jobs, options):
-    with pytest.raises(contract.InvalidTask, match="on_duplicate"):
+    with pytest.raises(InvalidTask, match="on_duplicate"):
         jobs.add.using(**options)

@@ -1,7 +1,5 @@
 """A task's enqueue_many() has the effect of a loop, but stores all of its calls or none."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from decimal import Decimal
 
@@ -9,6 +7,8 @@ import pytest
 from asgiref.sync import async_to_sync
 from django.contrib.auth.models import Group
 from django.db import IntegrityError, transaction
+from django.tasks.backends.base import BaseTaskBackend
+from django.tasks.signals import task_enqueued
 from django.utils import timezone, translation
 
 from django_durable import agather, asleep, control, gather, retrieve, sleep, step, workflow
@@ -22,11 +22,10 @@ from django_durable.exceptions import (
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.testing import advance, assert_enqueued, drain, eager
 
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 BACKEND = "django_durable.tasks.DurableBackend"
-OF_DJANGO = f"{contract.DummyBackend.__module__}.DummyBackend"
+OF_DJANGO = "django.tasks.backends.dummy.DummyBackend"
 COLUMNS = [
     "name",
     "queue",
@@ -57,9 +56,9 @@ def jobs(settings):
 @pytest.fixture
 def announced():
     ids = []
-    contract.task_enqueued.connect(receiver := lambda task_result, **_: ids.append(task_result.id))
+    task_enqueued.connect(receiver := lambda task_result, **_: ids.append(task_result.id))
     yield ids
-    contract.task_enqueued.disconnect(receiver)
+    task_enqueued.disconnect(receiver)
 
 
 def calls(*numbers):
@@ -258,7 +257,7 @@ def test_another_backend_gets_all_calls_or_none(jobs, monkeypatch, backend, inva
     assert [each.args for each in task.get_backend().results] == [[1], [2]]
 
 
-class TableBackend(contract.BaseTaskBackend):
+class TableBackend(BaseTaskBackend):
     def enqueue(self, task, args, kwargs):
         return Group.objects.create(name=args[0])
 

@@ -1,7 +1,5 @@
 """What happens to the workflows that a task has enqueued when that task is retried."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from datetime import timedelta
@@ -19,7 +17,6 @@ from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
 from tests.tasks.delivery import deliver, done
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 commits = pytest.mark.django_db(transaction=True)
 

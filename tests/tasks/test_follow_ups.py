@@ -1,16 +1,13 @@
 """Tasks have failure handlers."""
 
-from __future__ import annotations
-
 import pytest
 from django.core.management import call_command
+from django.tasks.exceptions import InvalidTask
 
 from django_durable import schedules
 from django_durable.registry import workflows
 from django_durable.testing import drain
 from django_durable.workflows.calls.handle import Handle
-
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 
 
 @pytest.fixture
@@ -38,5 +35,5 @@ def test_a_scheduled_task_cancelled_before_it_starts_runs_its_failure_handler(ov
 
 
 def test_a_failure_handler_must_be_a_workflow(overbook):
-    with pytest.raises(contract.InvalidTask, match="on_failure"):
+    with pytest.raises(InvalidTask, match="on_failure"):
         overbook.using(on_failure=overbook)

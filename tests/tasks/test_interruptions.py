@@ -3,8 +3,6 @@
 `tests/system/worker_processes` has kills and shutdowns.
 """
 
-from __future__ import annotations
-
 import json
 import logging
 import threading
@@ -27,7 +25,6 @@ from tests.support.crashes import die, lose_connection
 from tests.support.run_page import page
 from tests.support.waiting import LONGEST
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db(transaction=True)
 
 LIST = "/admin/durable/workflowstatus/"

@@ -3,13 +3,13 @@
 `tests/system/worker_processes` has the tests with a worker.
 """
 
-from __future__ import annotations
-
 import os
 from datetime import date, timedelta
 from unittest import mock
 
 import pytest
+from django.tasks import task_backends
+from django.tasks.exceptions import InvalidTask
 
 from django_durable import get_event, schedules, step, workflow
 from django_durable.exceptions import InvalidOption, SoftTimeout, StepTimeout
@@ -17,7 +17,6 @@ from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, eager, shift
 from tests.support.child_processes import day_after
 
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 
@@ -53,10 +52,10 @@ def jobs(configure):
 def test_invalid_isolation_options_are_rejected_in_the_decorator_and_in_the_settings(
     jobs, configure, options, message
 ):
-    with pytest.raises(contract.InvalidTask, match=message):
+    with pytest.raises(InvalidTask, match=message):
         jobs.task(**options)(jobs.get_pid.func)
     configure(**options)
-    [problem] = contract.task_backends["default"].check()
+    [problem] = task_backends["default"].check()
     assert (problem.id, message in problem.msg) == ("durable.E021", True)
 
 
@@ -64,7 +63,7 @@ def test_invalid_isolation_options_are_rejected_in_the_decorator_and_in_the_sett
 def test_a_task_rejects_the_countdown_option_and_a_non_datetime_run_after_option(jobs, delay):
     with pytest.raises(TypeError, match="did you mean 'run_after'"):
         jobs.get_pid.using(countdown=delay)
-    with pytest.raises(contract.InvalidTask, match="must be a datetime"):
+    with pytest.raises(InvalidTask, match="must be a datetime"):
         jobs.get_pid.using(run_after=delay)
 
 

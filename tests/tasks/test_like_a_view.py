@@ -1,7 +1,5 @@
 """Each call that reads, messages or controls other runs has the same effect in a task as in a view."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 
 import pytest
@@ -14,7 +12,6 @@ from django_durable.models import AppVersion, Message, Queue, WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.stages import thorough_cases
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 

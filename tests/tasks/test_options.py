@@ -1,7 +1,5 @@
 """The options that this backend adds to Django tasks: retries, timeouts and keys."""
 
-from __future__ import annotations
-
 from dataclasses import FrozenInstanceError, replace
 from datetime import timedelta
 from typing import Any
@@ -9,13 +7,14 @@ from unittest import mock
 from uuid import UUID
 
 import pytest
+from django.tasks import task_backends
+from django.tasks.exceptions import InvalidTask
 
 from django_durable import sleep, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 BACKEND = "django_durable.tasks.DurableBackend"
@@ -100,7 +99,7 @@ def test_a_backoff_function_sets_the_retry_delays_of_a_task(jobs):
 
 
 def test_an_option_that_the_backend_does_not_support_raises_an_error_naming_the_backend(settings):
-    settings.TASKS = {"default": {"BACKEND": f"{contract.ImmediateBackend.__module__}.ImmediateBackend"}}
+    settings.TASKS = {"default": {"BACKEND": "django.tasks.backends.immediate.ImmediateBackend"}}
     from django_durable.tasks import task
 
     with pytest.raises(TypeError, match=r"ImmediateBackend.*'max_attempts'.*TASKS.*DurableBackend"):
@@ -146,7 +145,7 @@ def test_a_replayed_workflow_does_not_enqueue_its_tasks_again(jobs):
     ],
 )
 def test_the_task_decorator_rejects_invalid_options(jobs, options, told):
-    with pytest.raises(contract.InvalidTask, match=told):
+    with pytest.raises(InvalidTask, match=told):
         jobs.task(**options)(jobs.bill.func)
 
 
@@ -155,14 +154,14 @@ def test_the_task_decorator_rejects_invalid_options(jobs, options, told):
 )
 def test_the_system_check_reports_an_unknown_backend_option_with_a_hint(settings, options, hint):
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
-    [problem] = contract.task_backends["default"].check()
+    [problem] = task_backends["default"].check()
     assert (problem.id, problem.hint[: len(hint)]) == ("durable.E021", hint)
 
 
 def test_the_system_check_reports_a_default_backoff_function_that_expects_a_task_result(settings):
     options = {"backoff": lambda exception, task_result: 1}
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
-    [problem] = contract.task_backends["default"].check()
+    [problem] = task_backends["default"].check()
     assert problem.id == "durable.E021"
     assert "receives (attempt, error)" in problem.msg
 
@@ -192,7 +191,7 @@ def test_a_queue_in_the_durable_setting_need_not_be_listed_in_the_tasks_setting(
     settings.TASKS = {"default": {"BACKEND": f"django_durable.tasks.{name}"}}
     settings.DURABLE = {"QUEUES": {"mail": {"concurrency": 5}}}
     assert jobs.add.using(queue_name="mail").enqueue(1).task.queue_name == "mail"
-    with pytest.raises(contract.InvalidTask, match="reports"):
+    with pytest.raises(InvalidTask, match="reports"):
         jobs.add.using(queue_name="reports")
 
 
@@ -226,7 +225,7 @@ def test_a_task_that_is_declared_with_an_id_is_refused(jobs, monkeypatch):
     jobs.add.using(id="one-call").enqueue(1)
     # Django's own decorator passes any option to the task's class.
     monkeypatch.setattr(jobs, "add", replace(jobs.add, id="report"))
-    with pytest.raises(contract.InvalidTask, match=r"using\(id"):
+    with pytest.raises(InvalidTask, match=r"using\(id"):
         jobs.add.enqueue(1)
 
 

@@ -1,7 +1,5 @@
 """What a retry does with the calls by which a task has read, messaged or controlled other runs."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import nullcontext, suppress
 from io import StringIO
@@ -42,7 +40,6 @@ from django_durable.testing import assert_survives, drain, shift
 from tests.tasks.delivery import deliver, done
 from tests.testapp.models import Ledger
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 

@@ -1,13 +1,10 @@
 """Pausing a Django task by its name."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import control
 from django_durable.testing import drain
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 

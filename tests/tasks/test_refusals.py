@@ -1,7 +1,5 @@
 """A task records nothing, so it is refused if it calls a step or waits."""
 
-from __future__ import annotations
-
 import linecache
 import re
 from contextlib import nullcontext
@@ -18,7 +16,6 @@ from tests.support.child_processes import burst
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 commits = pytest.mark.django_db(transaction=True)
 

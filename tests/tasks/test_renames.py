@@ -1,7 +1,5 @@
 """A task that is renamed with `aliases` is still a duplicate of its earlier calls."""
 
-from __future__ import annotations
-
 import sys
 from datetime import timedelta
 from textwrap import dedent
@@ -22,7 +20,6 @@ from tests.support.declarations import undeclare
 from tests.support.modules import make_module
 from tests.support.worker_jobs import fire_schedules
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 SOURCE = """

@@ -1,14 +1,11 @@
 """A task's result can be found by its id as a UUID, and stored in a cache."""
 
-from __future__ import annotations
-
 import pickle
 from uuid import UUID
 
 import pytest
 from asgiref.sync import async_to_sync
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 

@@ -1,18 +1,16 @@
 """The options id, on_conflict, attributes and ordered mean the same for a task as for a workflow."""
 
-from __future__ import annotations
-
 from io import StringIO
 from uuid import uuid4
 
 import pytest
 from django.core.management import call_command
+from django.tasks.exceptions import InvalidTask
 
 from django_durable import control, schedules, sleep, workflow
 from django_durable.exceptions import ConflictingWorkflow, InvalidOption, WorkflowIDInUse
 from django_durable.testing import advance, drain
 
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 BACKEND = "django_durable.tasks.DurableBackend"
@@ -108,7 +106,7 @@ def test_an_ordered_task_waits_for_the_retry_of_an_earlier_one(jobs, ordered, at
     ids=lambda value: "-".join(value) if isinstance(value, dict) else "",
 )
 def test_an_invalid_value_is_refused_at_once(jobs, options, hint):
-    with pytest.raises(contract.InvalidTask, match=hint):
+    with pytest.raises(InvalidTask, match=hint):
         jobs.add.using(**options)
 
 

@@ -5,8 +5,6 @@
 
 # ruff: noqa: F811 - the fixture is imported
 
-from __future__ import annotations
-
 import pytest
 from django.contrib.admin.utils import quote
 

@@ -1,12 +1,11 @@
 """A schedule starts a task as if somebody had enqueued it."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 import pytest
 from django.contrib.auth.models import User
 from django.core.management import call_command
+from django.tasks import task_backends
 
 from django_durable import schedule, schedules
 from django_durable.exceptions import Deduplicated, InvalidSchedule
@@ -16,7 +15,6 @@ from django_durable.schedules.declare import declared
 from django_durable.schedules.sync import sync
 from django_durable.testing import drain
 
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 
@@ -35,7 +33,7 @@ def test_a_scheduled_task_has_a_task_result_and_keeps_its_options(jobs):
     sync("default")
     run = schedules.run_now("tests.testapp.jobs.add")
     drain()
-    result = contract.task_backends["default"].get_result(run.id)
+    result = task_backends["default"].get_result(run.id)
     assert (result.return_value, result.task.priority, result.args) == (3, 7, [1])
     assert result.task.func is jobs.add.func
 
@@ -61,7 +59,7 @@ def test_a_schedule_of_a_schedulable_task_can_be_set_at_run_time(jobs):
     run = schedules.run_now("ada")
     drain()
     assert jobs.calls[-1] == 2
-    result = contract.task_backends["default"].get_result(run.id)
+    result = task_backends["default"].get_result(run.id)
     assert (result.args, result.task.priority) == ([2], 7)
     by_name = schedules.set("ben", "tests.testapp.jobs.remind", cron="@daily", args=[3])
     assert by_name.options["priority"] == 0

@@ -1,7 +1,5 @@
 """`task_finished` is sent once, after the result is stored, and agrees with it."""
 
-from __future__ import annotations
-
 import logging
 import sys
 import threading
@@ -12,6 +10,7 @@ from logging.handlers import BufferingHandler
 import django
 import pytest
 from django.db import connection
+from django.tasks.signals import task_finished
 from django.test import TestCase
 from django.test.utils import CaptureQueriesContext
 from django.utils.log import AdminEmailHandler
@@ -24,7 +23,6 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.waiting import until
 from tests.tasks.delivery import done
 
-contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 
@@ -46,9 +44,9 @@ def heard():
         stored = task_result.task.get_result(task_result.id)
         signals.append((task_result.status, stored.status, sys.exc_info()[0]))
 
-    contract.task_finished.connect(receive)
+    task_finished.connect(receive)
     yield signals
-    contract.task_finished.disconnect(receive)
+    task_finished.disconnect(receive)
 
 
 SUCCESS = ("SUCCESSFUL", "SUCCESSFUL", None)
@@ -69,9 +67,9 @@ def test_a_task_enqueued_by_name_sends_task_finished(jobs):
         statuses.append(task_result.status)
 
     enqueue_by_name(jobs.end.module_path, "return")
-    contract.task_finished.connect(receive)
+    task_finished.connect(receive)
     drain()
-    contract.task_finished.disconnect(receive)
+    task_finished.disconnect(receive)
     assert statuses == ["SUCCESSFUL"]
 
 
@@ -113,7 +111,7 @@ def test_cancelling_a_task_sends_task_finished_only_after_the_transaction_commit
 
 def test_django_logs_a_successful_task_once_even_without_a_custom_task_finished_receiver(jobs, caplog):
     caplog.set_level(logging.INFO)
-    caplog.set_level(logging.INFO, contract.log_task_finished.__globals__["logger"].name)
+    caplog.set_level(logging.INFO, "django.tasks")
     result = jobs.end.enqueue("return")
     drain()
     assert len([line for line in caplog.messages if result.id in line and "state=SUCCESSFUL" in line]) == 1
@@ -126,7 +124,7 @@ def test_a_worker_sends_each_signal_once_and_not_on_the_thread_that_writes_resul
     def note_thread(**kwargs):
         threads.append(threading.current_thread().name)
 
-    contract.task_finished.connect(note_thread)
+    task_finished.connect(note_thread)
     jobs.end.enqueue("return")
     jobs.end_async.enqueue("return")
     jobs.end_async.using(timeout=0.2).enqueue("hang")
@@ -136,7 +134,7 @@ def test_a_worker_sends_each_signal_once_and_not_on_the_thread_that_writes_resul
         until(lambda: len(heard) >= 3)
     finally:
         worker.stop()
-        contract.task_finished.disconnect(note_thread)
+        task_finished.disconnect(note_thread)
     assert sorted(heard, key=str) == [CANCELLED, SUCCESS, SUCCESS]
     assert not [name for name in threads if "poller" in name]
 
@@ -189,7 +187,7 @@ def count_row_reads(queries):
 
 
 @pytest.mark.django_db(transaction=True)
-@pytest.mark.parametrize("name", ["django_durable", contract.task_logger.name])
+@pytest.mark.parametrize("name", ["django_durable", "django.tasks"])
 def test_the_mail_about_a_failed_task_is_not_sent_by_the_thread_that_writes_results(
     jobs, console, settings, monkeypatch, name
 ):

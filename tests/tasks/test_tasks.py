@@ -1,7 +1,5 @@
 """Django tasks execute as runs. Django's own backend tests are run by tests/system/upstream_suites."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 
@@ -10,7 +8,6 @@ import pytest
 from django_durable import control
 from django_durable.testing import drain, shift
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db
 
 BACKEND = {"BACKEND": "django_durable.tasks.DurableBackend"}

@@ -1,7 +1,5 @@
 """Tasks that note when their own code began and ended."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import time

@@ -1,13 +1,12 @@
 """The tasks of test_declaration.py. Import it only once TASKS is set."""
 
-from __future__ import annotations
-
 from functools import wraps
 from importlib import import_module
 
+from django.tasks import Task
+
 from django_durable import gather, step
 from django_durable.tasks import Retry, task
-from django_durable.tasks.contract import Task
 
 djangos_task = import_module(Task.__module__.rpartition(".")[0]).task
 

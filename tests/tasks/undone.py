@@ -1,7 +1,5 @@
 """A task with a failure handler. Import this only once TASKS is set."""
 
-from __future__ import annotations
-
 from django_durable import workflow
 from django_durable.tasks import task
 

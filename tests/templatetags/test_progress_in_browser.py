@@ -1,7 +1,5 @@
 """A progress page updates in a real browser until the run ends, without inline scripts."""
 
-from __future__ import annotations
-
 import shutil
 from datetime import timedelta
 

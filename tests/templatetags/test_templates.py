@@ -1,7 +1,5 @@
 """Rendering a run, queue or workflow in a template has no side effects and never blocks."""
 
-from __future__ import annotations
-
 import pytest
 from django.template import Context, Template
 

@@ -1,7 +1,5 @@
 """An agent that logs its requests and tool calls. Its second tool hangs on the first call."""
 
-from __future__ import annotations
-
 import asyncio
 
 from asgiref.sync import sync_to_async

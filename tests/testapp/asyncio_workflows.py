@@ -1,7 +1,5 @@
 """Executes the programs of `tests/workflows/replay/asyncio_programs.py`, and keeps a journal of each run."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import time
@@ -475,10 +473,8 @@ def create_lock(node):
 
 @contextmanager
 def catching_member_errors():
-    try:
+    with suppress(MemberError):  # The caller reads them from the tasks.
         yield
-    except* MemberError:
-        pass  # The caller reads them from the tasks.
 
 
 async def await_cancelled(task):

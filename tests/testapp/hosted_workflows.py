@@ -1,7 +1,5 @@
 """Workflows that leave a mark in a file and then need a connection, from each place where code can run."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import os

@@ -1,7 +1,5 @@
 """Isolated tasks, and receivers that record the start and stop of processes. Import it once TASKS is set."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

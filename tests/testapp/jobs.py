@@ -1,7 +1,5 @@
 """Tasks of django.tasks, in a module that nothing imports until one of them is called or claimed."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import timedelta
 from typing import Any

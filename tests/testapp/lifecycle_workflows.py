@@ -1,7 +1,5 @@
 """Workflows that record their progress, for tests that kill workers."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

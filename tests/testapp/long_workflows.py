@@ -3,8 +3,6 @@
 Each step notes its start under a name of its own. A workflow returns the names of the steps that it called.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 

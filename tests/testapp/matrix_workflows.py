@@ -1,7 +1,5 @@
 """A workflow that makes every kind of durable call, and kills its worker at a chosen one."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

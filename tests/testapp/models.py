@@ -1,7 +1,5 @@
 """Models that workflows write to, so that tests can count their effects."""
 
-from __future__ import annotations
-
 import os
 from contextlib import closing
 from uuid import uuid4

@@ -1,7 +1,5 @@
 """Workflows that are discovered at startup, as in any project."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from django_durable import step, workflow, workflow_id

@@ -1,7 +1,5 @@
 """advance() passes the waits within a stretch of time, in their order."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

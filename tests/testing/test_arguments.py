@@ -1,7 +1,5 @@
 """How the test helpers compare a run's arguments and validate their own."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, sleep, step_context, workflow
@@ -62,7 +60,6 @@ def test_assert_enqueued_raises_assertion_error_for_an_unregistered_workflow_nam
 
 
 def test_the_enqueue_assertions_find_the_runs_of_a_task(settings):
-    pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from tests.testapp.jobs import add
 

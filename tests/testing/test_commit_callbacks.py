@@ -1,7 +1,5 @@
 """drain() calls on_commit() callbacks at the same points, whether or not the test is in a transaction."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import partial
 

@@ -1,7 +1,5 @@
 """A project's tests work without migrations, and its tests of tasks work on SQLite."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from copy import deepcopy

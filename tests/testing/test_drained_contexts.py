@@ -1,7 +1,5 @@
 """Under drain(), context that a run activates doesn't leak into other runs or the test."""
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 
 import pytest

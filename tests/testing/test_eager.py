@@ -1,7 +1,5 @@
 """Eager mode, and the errors that it and drain() raise."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from datetime import timedelta
 

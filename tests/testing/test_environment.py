@@ -1,7 +1,5 @@
 """The processes that a project's tests start stay inside the test."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

@@ -1,7 +1,5 @@
 """The helpers that would harm real runs work only in a test, or with DEBUG."""
 
-from __future__ import annotations
-
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 

@@ -1,7 +1,5 @@
 """Ctrl-C and a test's time limit end `drain()` and `advance()`, instead of only failing a run."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import threading

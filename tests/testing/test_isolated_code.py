@@ -1,7 +1,5 @@
 """In a test, isolated code sees the test's mocks, unless a worker executes it."""
 
-from __future__ import annotations
-
 from unittest import mock
 
 import pytest

@@ -1,7 +1,5 @@
 """assert_survives() simulates a crash at every step, and reports which crash failed the check."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import timedelta
 from itertools import count

@@ -1,7 +1,5 @@
 """The tools that projects test their workflows with, inside a plain TestCase."""
 
-from __future__ import annotations
-
 import threading
 from contextlib import suppress
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Type checkers see the names that the package imports lazily."""
 
-from __future__ import annotations
-
 from typing import assert_type
 
 from django_durable import BackgroundWorker, Handle, StepContext, step_context, workflow

@@ -1,7 +1,5 @@
 """The models' managers as a typed project uses them. mypy and pyright check this file, like usage.py."""
 
-from __future__ import annotations
-
 from typing import assert_type
 
 from django_durable.models import Limit, Queue, WorkflowStatus

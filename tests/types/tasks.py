@@ -1,12 +1,11 @@
 """Tasks as a typed project uses them. See usage.py."""
 
-from __future__ import annotations
-
 from typing import Any, assert_type
+
+from django.tasks import TaskContext
 
 from django_durable import schedule
 from django_durable.tasks import task
-from django_durable.tasks.contract import TaskContext
 
 
 @task

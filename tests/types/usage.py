@@ -3,8 +3,6 @@
 Every line with an ignore comment must be rejected, because both checkers report a comment that is not needed.
 """
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import Any, assert_type
 from uuid import UUID

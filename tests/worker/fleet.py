@@ -1,7 +1,5 @@
 """Workers that poll and answer notifications on a clock that stands still."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from django.db import connection

@@ -1,7 +1,5 @@
 """Claimed runs, and a writer for their results."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any

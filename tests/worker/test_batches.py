@@ -1,7 +1,5 @@
 """in_batches() on a real worker, through failovers, lost responses and a shutdown."""
 
-from __future__ import annotations
-
 import threading
 
 import pytest

@@ -1,7 +1,5 @@
 """The pipe through which a parent stops its child processes."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A claim shares its transaction with the batch of writes before it, with or without limits."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """The options of `run_queues`, how they reach child processes, and its log output."""
 
-from __future__ import annotations
-
 import json
 import logging
 import os

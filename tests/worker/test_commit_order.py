@@ -1,7 +1,5 @@
 """On a worker, concurrent calls return in the order of their checkpoints, which a replay then repeats."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time

@@ -1,7 +1,5 @@
 """A run's writes commit synchronously, because a server crash could otherwise lose them unnoticed."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import connection
 

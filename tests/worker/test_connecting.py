@@ -1,7 +1,5 @@
 """A worker waits after a temporary connection error, and exits after a permanent one."""
 
-from __future__ import annotations
-
 import socket
 import struct
 import threading

@@ -1,7 +1,5 @@
 """A worker warns and adjusts its options when too few connections are available."""
 
-from __future__ import annotations
-
 import textwrap
 
 import pytest

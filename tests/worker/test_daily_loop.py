@@ -1,7 +1,5 @@
 """What a real worker prints and mails under common LOGGING settings, and how it follows edited templates."""
 
-from __future__ import annotations
-
 import json
 import re
 from contextlib import closing

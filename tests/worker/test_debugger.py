@@ -1,7 +1,5 @@
 """`breakpoint()` in a real worker, with and without a terminal."""
 
-from __future__ import annotations
-
 import os
 import pty
 import select
@@ -135,6 +133,3 @@ def test_a_worker_without_a_terminal_skips_breakpoints_and_says_how_to_get_a_deb
     output = project.manage("run_queues", "--burst")
     assert output.count("in a terminal") == 4
     assert server.value("SELECT status FROM durable_workflow_status") == "SUCCESS"
-    if sys.version_info < (3, 14):  # Later versions of pdb call sys.exit() instead of raising BdbQuit.
-        server.query("SELECT durable_enqueue('trace')")
-        assert "in a terminal" in project.manage("run_queues", "--burst")

@@ -1,7 +1,5 @@
 """A table that doesn't match its model, or a full disk, starts no undos if the step is safe to repeat."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import contextmanager, nullcontext, suppress
 from unittest.mock import patch

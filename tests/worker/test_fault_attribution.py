@@ -1,7 +1,5 @@
 """Lost connections, crashes and stalls count only against the run that caused them."""
 
-from __future__ import annotations
-
 import threading
 import time
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """How a real worker loads the project for its processes, and what becomes of their logs and metrics."""
 
-from __future__ import annotations
-
 import json
 import signal
 from contextlib import closing

@@ -1,7 +1,5 @@
 """A pause or a shutdown keeps new steps from beginning, and disturbs nothing else."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time

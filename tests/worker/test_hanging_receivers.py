@@ -1,7 +1,5 @@
 """A worker whose writer hangs in the application's code does not look healthy."""
 
-from __future__ import annotations
-
 import threading
 from concurrent.futures import ThreadPoolExecutor
 

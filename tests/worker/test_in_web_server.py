@@ -1,7 +1,5 @@
 """A worker on a thread of the web server."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import sys

@@ -3,8 +3,6 @@
 The tests undo commits by hand. tests/system/production_stack/test_failover.py promotes a real replica.
 """
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from contextvars import Context

@@ -1,7 +1,5 @@
 """Nothing is done twice when a commit succeeds but its response is lost."""
 
-from __future__ import annotations
-
 import os
 import socket
 import threading

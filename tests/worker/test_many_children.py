@@ -1,7 +1,5 @@
 """A parent isn't replayed for each of many children, and gives up its slot when they make no progress."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 

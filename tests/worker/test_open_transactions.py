@@ -1,7 +1,5 @@
 """An open transaction of the application holds up only the runs that need the rows it has locked."""
 
-from __future__ import annotations
-
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor

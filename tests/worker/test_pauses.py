@@ -1,7 +1,5 @@
 """Live workers follow the pauses of workflows, and don't read a paused backlog in every claim."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 

@@ -1,7 +1,5 @@
 """A worker that starts beside `migrate` waits for it."""
 
-from __future__ import annotations
-
 import pytest
 from django.db.migrations.recorder import MigrationRecorder
 

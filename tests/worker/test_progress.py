@@ -1,7 +1,5 @@
 """In workers and under start(), progress is stored outside the caller's transaction."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import time

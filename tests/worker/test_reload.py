@@ -1,7 +1,5 @@
 """A worker in development starts again when the code changes."""
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

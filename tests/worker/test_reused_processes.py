@@ -1,7 +1,5 @@
 """Steps and tasks with isolated="reuse" share long-lived processes."""
 
-from __future__ import annotations
-
 import logging
 import multiprocessing
 import os

@@ -1,7 +1,5 @@
 """A run with invalid arguments fails without affecting the others in its claim."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status

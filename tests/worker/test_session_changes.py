@@ -1,7 +1,5 @@
 """A run never inherits the state of a session, and the package doesn't depend on that state."""
 
-from __future__ import annotations
-
 import random
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress

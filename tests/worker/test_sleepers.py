@@ -1,7 +1,5 @@
 """Runs are suspended and woken in batches, and each one gets its own history."""
 
-from __future__ import annotations
-
 from collections import Counter
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """The first stop signal starts a graceful shutdown, and a later one forces it."""
 
-from __future__ import annotations
-
 import ctypes
 import operator
 import os
@@ -66,7 +64,7 @@ class TestStopRequests:
         # Each signal is delivered before raise() returns, and no Python code runs between these calls.
         calls = [send, libc.usleep, send, libc.usleep]
         arguments = [int(signal.SIGTERM), int(gap * 1e6), int(signal.SIGTERM), int(LATER * 1e6)]
-        assert list(map(operator.call, calls, arguments)) == [0] * 4
+        assert list(map(operator.call, calls, arguments, strict=True)) == [0] * 4
         requests.restore()
         assert (requests.wants_stop, requests.exit_code) == (True, code)
 

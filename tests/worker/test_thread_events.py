@@ -1,7 +1,5 @@
 """How threads wake each other, and wait for a checkpoint that is not written yet."""
 
-from __future__ import annotations
-
 import os
 import signal
 import threading

@@ -1,7 +1,5 @@
 """Queries for timers, wake-ups and ordered runs skip dead rows, and still find every run."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from uuid import UUID
 

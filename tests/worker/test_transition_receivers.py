@@ -1,7 +1,5 @@
 """Receivers of `transition` run in the transaction of an outcome, and don't block other outcomes."""
 
-from __future__ import annotations
-
 import logging
 from contextlib import suppress
 from uuid import uuid4

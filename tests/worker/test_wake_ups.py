@@ -1,7 +1,5 @@
 """A worker notices every way in which a run becomes ready, without relying on periodic polls."""
 
-from __future__ import annotations
-
 import time
 from datetime import timedelta
 from queue import SimpleQueue

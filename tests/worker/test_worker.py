@@ -1,7 +1,5 @@
 """A complete worker in the test process, from startup to shutdown."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import logging

@@ -1,7 +1,5 @@
 """Each step is undone exactly once, although a deploy changes its undo or its arguments' classes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import pytest

@@ -1,7 +1,5 @@
 """Control flow exceptions with invalid values end the run cleanly and don't harm the worker."""
 
-from __future__ import annotations
-
 import pytest
 from django.utils.translation import gettext_lazy
 

@@ -1,7 +1,5 @@
 """An error is classified by its cause, wherever it is raised and however it is wrapped."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """An error costs a run an attempt only if it is the code's fault, and a bad deploy never starts an undo."""
 
-from __future__ import annotations
-
 import asyncio
 import subprocess
 import threading

@@ -1,7 +1,5 @@
 """After a failure or a cancel, a run's steps are undone and its failure handler is called."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from contextvars import Context

@@ -1,7 +1,5 @@
 """A run can read the primary key of a deleted row, unless the row was already gone when it started."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, arecv, control, recv, send, step, step_context, workflow

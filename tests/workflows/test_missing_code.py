@@ -1,7 +1,5 @@
 """Runs deferred for missing code return at a limited rate."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable.workflows.outcome import DEFERRALS_PER_SECOND, Deferrals

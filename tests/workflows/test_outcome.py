@@ -1,7 +1,5 @@
 """Whatever a workflow returns or raises, its run gets one outcome and the worker continues."""
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import logging

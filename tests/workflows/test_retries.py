@@ -1,7 +1,5 @@
 """One retry heals a run whose asyncio tasks have failed, and repeats no finished work."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import Counter

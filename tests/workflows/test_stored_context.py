@@ -1,7 +1,5 @@
 """Restoring a run's context validates the stored language, and hooks see only the job's queries."""
 
-from __future__ import annotations
-
 import re
 from typing import ClassVar
 

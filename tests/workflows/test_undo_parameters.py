@@ -1,7 +1,5 @@
 """An undo can ask for the result and the idempotency key of its step."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """Finds the tool calls of an agent that wait for a person's approval."""
 
-from __future__ import annotations
-
 import json
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The list of runs, which stays fast on large tables."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
@@ -134,6 +132,9 @@ if TYPE_CHECKING:
         execution: list[Any] | None
         last_event: str | None
         cells: Cells
+
+else:
+    ListedRun = WorkflowStatus
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,7 +1,5 @@
 """Translates the run list's URL parameters into the filters of `inspection`, and describes them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """The forms of the commands on runs."""
 
-from __future__ import annotations
-
 import json
 from inspect import Signature
 from typing import Any
@@ -31,7 +29,7 @@ class JSONTextField(forms.CharField):
             json.dumps(parsed, ensure_ascii=False).encode()
         except UnicodeEncodeError:
             raise forms.ValidationError(self.error_messages["surrogate"], "surrogate") from None
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             raise forms.ValidationError(self.error_messages["invalid"], "invalid") from None
         return parsed
 

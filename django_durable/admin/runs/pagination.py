@@ -1,7 +1,5 @@
 """Pages through the list of runs without counting the table."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from django.core.paginator import Paginator

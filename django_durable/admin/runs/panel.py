@@ -1,7 +1,5 @@
 """Shows a model instance's related runs on its admin page, and links from runs back to their instances."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cache
 from typing import Any

@@ -1,7 +1,5 @@
 """The filters that the list of runs offers in its sidebar."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
 from typing import Any
@@ -17,6 +15,8 @@ from django_durable.admin.display import render_name
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.runs.stats import list_failure_causes
+lazy from django_durable.admin.runs.filters import SPANS
+lazy from django_durable.inspection.payload_search import list_workflow_names
 
 MAX_CHOICES = 100
 INTERNAL = ("celery.", "django_durable.", "durable.")  # how the names of built-in workflows begin
@@ -46,8 +46,6 @@ class RunFilter(admin.SimpleListFilter):
 
 
 def _list_spans(request: HttpRequest) -> Iterable[tuple[str, Any]]:
-    from django_durable.admin.runs.filters import SPANS
-
     return ((span, words) for span, (_length, words) in SPANS.items())
 
 
@@ -58,8 +56,6 @@ def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
 
 def list_names() -> list[str]:
     """Return the names of all workflows and tasks, the project's own first."""
-    from django_durable.inspection.payload_search import list_workflow_names
-
     return sorted(list_workflow_names(), key=lambda name: (name.startswith(INTERNAL), name))
 
 

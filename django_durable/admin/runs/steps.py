@@ -1,7 +1,5 @@
 """Turns a run's history into the rows of its timeline: one for each step, sleep, wait and child."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """Draws the timeline of a run as SVG, without scripts or inline styles."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """The page that compares the working times, waits and failures of a period with those of the one before."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from django.contrib.admin import AdminSite

@@ -1,7 +1,5 @@
 """The Celery adapter's app configuration, which makes `run_queues` act as the Celery worker."""
 
-from __future__ import annotations
-
 from django.apps import AppConfig
 from django.core.checks import register
 

@@ -1,18 +1,12 @@
 """Runs database calls on a separate thread and connection, outside the caller's event loop or transaction."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial, wraps
-from typing import ParamSpec, TypeVar
 
 from django_durable.contrib.integration import call_on_thread, call_package_code, get_running_loop
 
-P = ParamSpec("P")
-R = TypeVar("R")
 
-
-def allow_on_event_loop(function: Callable[P, R]) -> Callable[P, R]:
+def allow_on_event_loop[**P, R](function: Callable[P, R]) -> Callable[P, R]:
     """Wrap a function so that calls from an event loop run on a thread where Django allows queries."""
 
     @wraps(function)
@@ -22,5 +16,5 @@ def allow_on_event_loop(function: Callable[P, R]) -> Callable[P, R]:
     return wrapper
 
 
-def _call_off_event_loop(function: Callable[[], R]) -> R:
+def _call_off_event_loop[R](function: Callable[[], R]) -> R:
     return call_on_thread(function) if get_running_loop() else function()

@@ -1,7 +1,5 @@
 """System checks that report Celery settings and features that `run_queues` ignores or doesn't support."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Mapping
 from itertools import takewhile
@@ -253,7 +251,7 @@ def _check_backend(app: Any) -> Iterator[CheckMessage]:
 def get_backend_class(app: Any) -> type:
     try:
         backend: type = backends.by_url(app.backend_cls or app.conf.result_backend, app.loader)[0]
-    except (ImportError, ImproperlyConfigured):  # Celery raises this again when the backend is used.
+    except ImportError, ImproperlyConfigured:  # Celery raises this again when the backend is used.
         return object
     return backend
 

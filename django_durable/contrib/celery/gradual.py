@@ -3,8 +3,6 @@
 A project imports this module before Django has loaded the models.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cached_property
 from typing import Any
@@ -14,6 +12,7 @@ import kombu
 from celery.app import amqp, control
 
 from django_durable.contrib.celery.project import TRANSPORT, get_moved_queues
+lazy from django_durable.contrib.celery.executing import revocations
 
 
 class AMQP(amqp.AMQP):  # type: ignore[misc]
@@ -41,7 +40,7 @@ class AMQP(amqp.AMQP):  # type: ignore[misc]
                     sides = {
                         each in moved for each in connection.default_channel.find_queues(name, routing_key)
                     }
-                except (LookupError, NotImplementedError):  # a broadcast, or a queue of another service
+                except LookupError, NotImplementedError:  # a broadcast, or a queue of another service
                     return False
             if len(sides) == 1:
                 return sides.pop()
@@ -53,8 +52,6 @@ class Control(control.Control):  # type: ignore[misc]
         self, task_id: Any, destination: Any = None, terminate: bool = False, *args: Any, **kwargs: Any
     ) -> Any:
         """Revoke the task in PostgreSQL and through the broker, as its id doesn't say where it is."""
-        from django_durable.contrib.celery.executing import revocations
-
         revocations.revoke(task_id, terminate=terminate, signal=args[0] if args else kwargs.get("signal"))
         return super().revoke(task_id, destination, terminate, *args, **kwargs)
 

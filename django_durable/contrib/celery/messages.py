@@ -1,7 +1,5 @@
 """Converts between Celery's messages and the arguments of a run."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64decode, b64encode

@@ -1,10 +1,8 @@
 """Models for Celery's results and chords. They are separate from runs, because many task ids have no run."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import timedelta
-from typing import Any, TypeVar
+from typing import Any
 
 from django.db import connections, models, router
 from django.db.models.functions import Now
@@ -12,15 +10,13 @@ from django.db.models.functions import Now
 from django_durable import control
 from django_durable.contrib import integration
 
-M = TypeVar("M", bound=models.Model)
-
 
 def get_results_alias() -> str:
     """Return the alias of the database that stores Celery's results: never a replica, which may lag."""
     return router.db_for_write(Result)
 
 
-def get_rows(model: type[M]) -> models.QuerySet[M]:
+def get_rows[M: models.Model](model: type[M]) -> models.QuerySet[M]:
     return model._default_manager.using(get_results_alias())
 
 

@@ -1,7 +1,5 @@
 """Supports redaction and erasure for Celery tasks, whose messages and results may hold personal data."""
 
-from __future__ import annotations
-
 import ast
 import json
 from collections.abc import Sequence
@@ -145,7 +143,7 @@ def _parse_repr(text: str) -> Any:
     """Parse the repr() of a value into JSON-compatible data. Return `text` unchanged if that fails."""
     try:
         return json.loads(json.dumps(ast.literal_eval(text)))
-    except (SyntaxError, ValueError, TypeError, MemoryError, RecursionError):
+    except SyntaxError, ValueError, TypeError, MemoryError, RecursionError:
         return text
 
 

@@ -1,7 +1,5 @@
 """Finds the project's Celery app and reads its setup. This module doesn't need Django's models."""
 
-from __future__ import annotations
-
 from typing import Any
 from weakref import WeakSet
 

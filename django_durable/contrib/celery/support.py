@@ -5,8 +5,6 @@ name decides which tasks execute, or how often. All other names have their usual
 that doesn't exist here. A test lists those, and fails if Celery has gained one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """The kombu transport. The `celery` command imports this module without setting up Django."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any
@@ -10,6 +8,7 @@ from celery import bootsteps
 from kombu.transport import virtual
 
 from django_durable.contrib.celery.project import has_transport, is_own_transport, set_up_django
+lazy from django_durable.contrib.celery.sending.channel import Channel
 
 NO_WORKERS = (
     "Celery's worker can't execute tasks that are stored in PostgreSQL. Run `manage.py run_queues` instead. "
@@ -23,8 +22,6 @@ class Transport(virtual.Transport):  # type: ignore[misc]
 
     def __init__(self, client: Any, **kwargs: Any) -> None:
         set_up_django()
-        from django_durable.contrib.celery.sending.channel import Channel  # It needs the models.
-
         self.Channel = Channel
         super().__init__(client, **kwargs)
 

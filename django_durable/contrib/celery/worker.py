@@ -1,7 +1,5 @@
 """Performs a Celery worker's startup and shutdown in `run_queues`: loads the tasks and sends the signals."""
 
-from __future__ import annotations
-
 import logging
 import os
 from functools import cache

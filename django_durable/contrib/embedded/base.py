@@ -3,8 +3,6 @@
 Loading the settings starts nothing, so a command such as `collectstatic` needs no server.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Iterable

@@ -6,8 +6,6 @@
 the right server even if ROOT has been deleted and created again.
 """
 
-from __future__ import annotations
-
 import argparse
 import ctypes
 import fcntl

@@ -1,8 +1,7 @@
 """Make a copy of a database harmless: discard its unfinished runs, and pause its schedules."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack, suppress
+from itertools import batched
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
@@ -105,8 +104,8 @@ def _discard_runs(using: str) -> int:
     total = len(unfinished.all())
     # The RequireBackfill operation would treat a deleted backfill as finished.
     deletable = list(unfinished.exclude(headers__has_key=BACKFILL_HEADER))
-    for start in range(0, len(deletable), BATCH):
-        _delete_unreferenced(deletable[start : start + BATCH], using)
+    for batch in batched(deletable, BATCH):
+        _delete_unreferenced(list(batch), using)
     error = describe(WorkflowCancelled("", "discarded"))
     statements.change("update_discarded", {"ids": list(unfinished), "error": error}, using)
     return total

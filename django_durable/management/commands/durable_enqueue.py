@@ -1,7 +1,5 @@
 """Enqueue a workflow or a task by its name, and wait for its result if asked."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Check the health of the queues for a probe. Exit with 0 if they are healthy, or with 1 and the reasons."""
 
-from __future__ import annotations
-
 import json
 from contextlib import nullcontext
 from typing import Any

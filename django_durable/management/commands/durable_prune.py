@@ -1,7 +1,5 @@
 """Delete old runs now, without waiting for a worker to prune them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser

@@ -1,7 +1,5 @@
 """Check that the current code still matches the recorded steps of runs, by replaying them read-only."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict, dataclass, field
 from typing import Any

@@ -1,7 +1,5 @@
 """List, inspect, change, export and import runs."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Show what needs attention, the queues, the workers, and the failures of the last hour."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import time

@@ -1,7 +1,5 @@
 """Defines the reasons why a run is not running, and finds the workers that could execute it."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass

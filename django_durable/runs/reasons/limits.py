@@ -1,7 +1,5 @@
 """Explains which limits keep a queued run from starting, with the same counts and rules as a claim."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

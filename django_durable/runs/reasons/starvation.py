@@ -1,7 +1,5 @@
 """Warns about deadlocks in which parent runs fill a concurrency limit that their children need."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Sequence
 from functools import lru_cache

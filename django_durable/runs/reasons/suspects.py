@@ -1,7 +1,5 @@
 """Finds the suspects: runs that have lost their worker repeatedly, and may be what kills it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ Leases, rate limits and schedules are corrected. Timers and pauses aren't, becau
 a specific date.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterator
 from datetime import datetime, timedelta

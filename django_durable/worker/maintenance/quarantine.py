@@ -5,8 +5,6 @@ of each further crash in the run's activity. The run is quarantined once CRASHES
 no other explanation, and it has recorded no step between them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import TypedDict

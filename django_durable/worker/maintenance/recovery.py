@@ -4,8 +4,6 @@ Each worker renews a lease in its `Executor` row, and counts as *lost* once that
 then locks the row, requeues the runs in batches, and deletes the row.
 """
 
-from __future__ import annotations
-
 import json
 import logging
 import math

@@ -3,8 +3,6 @@
 The period depends on the run's status, unless its `keep` option overrides it.
 """
 
-from __future__ import annotations
-
 import logging
 import time
 from collections import Counter

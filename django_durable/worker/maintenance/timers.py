@@ -4,8 +4,6 @@ With `lookback=N`, a function finds only the runs that became due in the last N 
 skip dead index entries. See `TimerCursors`.
 """
 
-from __future__ import annotations
-
 import logging
 from collections import Counter
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 An example is runs with `ordered=True` and the same limit key. See ADR 0011.
 """
 
-from __future__ import annotations
-
 import json
 
 from django_durable.claims.numbers import ClaimNumbers

@@ -3,8 +3,6 @@
 That is the run's own version as long as it has a live worker, and the latest version otherwise.
 """
 
-from __future__ import annotations
-
 from django_durable.database import statements
 from django_durable.database.notifications import notify_workers
 from django_durable.models.workflow import UNDO_WORKFLOW

@@ -7,8 +7,6 @@ After ALONE_AFTER crashes, or on its last attempt, a run is the only suspect in 
 crashes again is decided in `worker.maintenance.quarantine`.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable

@@ -3,8 +3,6 @@
 Module-level clients, pools, semaphores and locks are all bound to this one loop, so runs can share them.
 """
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time

@@ -4,8 +4,6 @@ To the worker that recovers a run, every expired lease looks like a crash. Only 
 been told to stop before it was killed, or that it lost its lease because it couldn't reach the database.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from uuid import UUID

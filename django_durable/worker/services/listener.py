@@ -1,7 +1,5 @@
 """Listens for PostgreSQL notifications of new work, and notifies other workers of freed capacity."""
 
-from __future__ import annotations
-
 import logging
 import math
 import selectors

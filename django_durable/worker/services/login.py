@@ -1,7 +1,5 @@
 """Logs when the database keeps rejecting the worker's login, and retries until it is accepted again."""
 
-from __future__ import annotations
-
 import logging
 
 from django_durable.database import logins

@@ -8,8 +8,6 @@ backlog, the results are committed in one transaction with the next claim. If ru
 worker also claims more runs than it has free slots, so that no slot is idle, and collects results briefly.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The maintenance services of a worker. One query finds when each kind of timed work is due next."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Iterator

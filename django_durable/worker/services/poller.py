@@ -4,8 +4,6 @@
 queue has new runs, the poller claims them without polling first.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections import Counter

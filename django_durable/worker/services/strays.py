@@ -3,8 +3,6 @@
 Strays arise when the response to a claim is lost, or when a database failover loses a run's latest writes.
 """
 
-from __future__ import annotations
-
 import logging
 import time
 from collections.abc import Callable

@@ -6,8 +6,6 @@ follow within a second, unless another notification about that subject arrives f
 finds more than it can take, it calls four times as many. See "Who looks for work" in docs/claim.md.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import random

@@ -4,8 +4,6 @@ Each queue is polled at a regular interval, or sooner if work is expected, as wh
 `PollTiming` makes these decisions, and keeps a `QueueState` for each queue.
 """
 
-from __future__ import annotations
-
 import logging
 import math
 import random

@@ -4,8 +4,6 @@ The parent's retry keeps such an "abandoned" child, and waits for it again. The 
 before or after that retry has begun, so the child is retried when the parent finds its failure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """write_stream() and read_stream(): sequences of values that others can read while a run appends to them."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 from typing import Any, NamedTuple
 

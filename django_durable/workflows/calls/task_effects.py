@@ -4,8 +4,6 @@ A task has no history, so each of these gets an id that is the same in every att
 call's arguments, of how many equal calls came before it, and of a random salt that is stored with the task.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import threading

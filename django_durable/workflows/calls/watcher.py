@@ -1,7 +1,5 @@
 """Polls with a single query for all the runs whose results the asyncio tasks of one workflow are awaiting."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future

@@ -1,7 +1,5 @@
 """Undoes the changes that a failed attempt has made to the lists, dicts and sets in a step's arguments."""
 
-from __future__ import annotations
-
 from collections import OrderedDict, defaultdict
 from collections.abc import Iterable
 from dataclasses import is_dataclass
@@ -35,7 +33,7 @@ class Containers:
         """Put the members back. Leave unchanged containers alone, since other steps may be reading them."""
         for container, copy in self._copies.values():
             now, before = _list_members(container), _list_members(copy)
-            if len(now) != len(before) or any(map(is_not, now, before)):
+            if len(now) != len(before) or any(map(is_not, now, before, strict=True)):
                 container.clear()
                 (container.extend if type(container) is list else container.update)(copy)
 

@@ -4,8 +4,6 @@ Such a function sees the current rows after each step. But a step loads its own 
 what the function has assigned, and the run has to wait for other code.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import islice
 from typing import Any

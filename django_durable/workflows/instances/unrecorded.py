@@ -3,8 +3,6 @@
 Such a step shares its instances with its caller, like any function.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any

@@ -9,8 +9,6 @@ need it, and it doesn't work in the daemon processes of some web servers.
 These processes survive SIGTERM, so that calls can finish during a shutdown. They exit with the worker.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import logging

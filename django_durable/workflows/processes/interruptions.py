@@ -1,7 +1,5 @@
 """Raises an exception in the synchronous code of a task process, at a soft timeout or a termination."""
 
-from __future__ import annotations
-
 import signal
 import sys
 import threading

@@ -5,8 +5,6 @@ the processes. With `isolated=True`, each call gets a new process. With `isolate
 many calls.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import math

@@ -11,8 +11,6 @@ task's state. Its `emit()` runs in the worker, for these reasons:
 A handler that exists in only one of the two processes runs entirely in that process.
 """
 
-from __future__ import annotations
-
 import json
 import logging
 import os

@@ -1,7 +1,5 @@
 """Runs the async code of a task process, whose main thread executes its `sync_to_async()` calls."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Awaitable, Callable

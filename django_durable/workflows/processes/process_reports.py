@@ -1,21 +1,16 @@
 """Forwards the reports of isolated code to the worker, so that a task process needs no second connection."""
 
-from __future__ import annotations
-
 import pickle
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING
 
 from django_durable.database.statements import Rows
 from django_durable.runs.reports import OnError, Query, Reporter
 from django_durable.runs.writes import Change
 from django_durable.workflows.processes.channel import Kind
 from django_durable.workflows.processes.worker_link import WorkerLink
-
-if TYPE_CHECKING:
-    from django_durable.runs.writer import Writer
+lazy from django_durable.runs.writer import Writer
 
 
 class ProcessReporter(Reporter):

@@ -1,11 +1,10 @@
 """Finds the descendants of a process and measures their memory, by reading Linux's /proc."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Iterator
 from typing import NamedTuple
+lazy import resource
 
 # Memory that is in use and that the kernel can't drop. Neither reserved addresses nor mapped files count.
 RESIDENT = (b"RssAnon:", b"RssShmem:")
@@ -55,8 +54,6 @@ def measure_resident_memory(pid: int) -> int:
     size = _sum_fields(f"/proc/{pid}/status", (b"VmRSS:",))
     if size or pid != os.getpid():
         return size
-    import resource  # This module isn't available on Windows.
-
     peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     return peak if sys.platform == "darwin" else peak << 10
 

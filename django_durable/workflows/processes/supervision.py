@@ -4,8 +4,6 @@ The supervisor shares a socket with the worker, the lifeline. When the task proc
 worker's end of the lifeline closes, it kills the remaining processes and replies with an `Exit`.
 """
 
-from __future__ import annotations
-
 import os
 import pickle
 import signal
@@ -18,6 +16,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from typing import NamedTuple
+lazy import ctypes
 
 from django_durable.core.os_signals import STOP_SIGNALS
 from django_durable.instrumentation import renew_sentry_transport
@@ -80,8 +79,6 @@ def supervise(lifeline: socket.socket, channel: socket.socket, logs: socket.sock
 def _adopt_orphans() -> None:
     """On Linux, become the parent of every descendant whose own parent exits."""
     if sys.platform == "linux":
-        import ctypes
-
         ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
 
 

@@ -1,7 +1,5 @@
 """A task process's end of the channel to its worker."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import socket

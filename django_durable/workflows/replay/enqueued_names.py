@@ -5,8 +5,6 @@ function. That is harmless if the function was renamed, so that its old name is 
 goes on if it was replaced, unless the run enqueues the other one too, and would double or swap their work.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from django_durable.core.run import Run

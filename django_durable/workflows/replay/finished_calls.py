@@ -5,8 +5,6 @@ successful calls of the step that failed, the run stores their hashes, and its r
 again. Calls in an `except` block don't count, because they belong to the failure.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from functools import cached_property

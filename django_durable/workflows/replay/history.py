@@ -1,7 +1,5 @@
 """Reads the checkpoints of a run and the topics of its pending messages."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

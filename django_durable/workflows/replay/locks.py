@@ -4,8 +4,6 @@ Other runs may share such a lock. Acquiring it isn't recorded, so it can hold up
 continue although no durable call has ended.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import AsyncExitStack
 from dataclasses import dataclass

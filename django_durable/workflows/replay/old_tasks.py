@@ -4,8 +4,6 @@ If it has called a step or has waited, it is replayed like a workflow. Any other
 a new task, and its history only says which workflows and messages it must not repeat.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator, Mapping

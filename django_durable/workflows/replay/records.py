@@ -7,8 +7,6 @@ the call's value, or a `Raised` tuple holding the call's exception. It may inste
 `OnLoop`, which finishes the call on the event loop.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Generator
 from functools import partial
 from hashlib import sha256

@@ -4,8 +4,6 @@ A run may wake late, as during a deploy. If both a message and a deadline have c
 must win. So the waits are postponed after the replay, and end in the order of the times at which they did.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Callable, Sequence

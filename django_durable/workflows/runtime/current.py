@@ -1,7 +1,5 @@
 """Holds the run whose code is executing. Read it through the functions in `context`, which imports this."""
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 from typing import Any
 

@@ -5,8 +5,6 @@ reaches it then waits, like a sleep that is already over. So the run is suspende
 have ended, and any worker can claim it again as soon as it is allowed to continue.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Finds the line of the project's code that an error or a warning should name."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import time

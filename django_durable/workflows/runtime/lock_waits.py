@@ -5,8 +5,6 @@ tells a suspended run about that. The run therefore stays in its worker for a wh
 doubling intervals.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from datetime import UTC, datetime

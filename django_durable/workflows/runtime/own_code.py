@@ -4,8 +4,6 @@ The answer decides whether `event_loop` records a timer of `call_later()` or `ca
 changes how stored runs are replayed. To adjust a warning, change `lines` instead.
 """
 
-from __future__ import annotations
-
 import sysconfig
 from functools import lru_cache
 from pathlib import PurePath

@@ -4,8 +4,6 @@ Cancelling `asyncio.to_thread()` or `sync_to_async()` doesn't stop the thread. I
 the work could overlap with the run's undo, its failure handler, or the next run under a limit.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections import deque
@@ -14,7 +12,7 @@ from concurrent.futures import Future
 from contextlib import suppress
 from contextvars import copy_context
 from functools import partial
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 from weakref import WeakKeyDictionary, ref
 
 from asgiref.sync import sync_to_async
@@ -31,9 +29,6 @@ from django_durable.workflows.replay.records import EndOfHistory
 from django_durable.workflows.replay.result_order import OnCancel
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
 
-P = ParamSpec("P")
-R = TypeVar("R")
-
 REPORT_AFTER = 5.0  # seconds after which the wait for an abandoned call is logged
 STILL_ON_THREAD = (
     "Run %s %s is waiting for a call that it left on a thread with asyncio.to_thread() or "
@@ -43,7 +38,7 @@ STILL_ON_THREAD = (
 logger = logging.getLogger("django_durable.bodies")
 
 
-def track_call(call: Future[R]) -> Future[R]:
+def track_call[R](call: Future[R]) -> Future[R]:
     """Keep the current run from ending or being suspended until the future `call` is done."""
     if (context := enclosing_workflow()) is not None:
         context.activity.thread_calls.add(call)
@@ -54,7 +49,7 @@ def track_call(call: Future[R]) -> Future[R]:
 class TrackedThreads(tenants.TenantThreadPool):
     """An event loop's default executor that tracks each call, so that the calling run waits for it."""
 
-    def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
+    def submit[**P, R](self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         return track_call(super().submit(function, *args, **kwargs))
 
 
@@ -79,7 +74,7 @@ async def wait_for_threads(context: WorkflowContext) -> None:
     report.cancel()
 
 
-async def in_thread(work: Callable[[], R]) -> R:
+async def in_thread[R](work: Callable[[], R]) -> R:
     """Run the package's own blocking work, such as a query, on a thread, and return its result."""
     with unsealed():
         return await sync_to_async(work, thread_sensitive=True)()
@@ -118,7 +113,7 @@ async def in_thread_to_completion(
     return future.result()
 
 
-async def await_uncancellable(work: Coroutine[Any, Any, R], on_cancel: OnCancel) -> R:
+async def await_uncancellable[R](work: Coroutine[Any, Any, R], on_cancel: OnCancel) -> R:
     """Await `work` and return its result. If cancelled in the meantime, call `on_cancel` and keep waiting."""
     task = asyncio.Task(work)  # The loop's task factory would make it a branch.
     try:

@@ -4,8 +4,6 @@ These libraries read the clock, which a replay doesn't reproduce. If one of them
 module looks for, only the warning is lost.
 """
 
-from __future__ import annotations
-
 import sys
 from types import FrameType
 

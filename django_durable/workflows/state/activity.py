@@ -1,7 +1,5 @@
 """Tracks the unfinished work of a workflow function. The worker's monitors read it from other threads."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Coroutine, Iterator
 from concurrent.futures import Future

@@ -4,8 +4,6 @@ A replay delivers results in that order, so the first execution must do the same
 as they reach the event loop, because a result that returns from a thread may be overtaken on its way.
 """
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections import OrderedDict

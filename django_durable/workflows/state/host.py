@@ -1,19 +1,15 @@
 """Describes the place where runs execute: a worker, a test, `start()`, a task process or a dry run."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from django_durable.core.run import ANOTHER_WORKER, END_OF_PAUSE
 from django_durable.workflows.state.activity import Activity
 from django_durable.workflows.state.stop import Stop
-
-if TYPE_CHECKING:
-    from django_durable.runs.writer import Writer
+lazy from django_durable.runs.writer import Writer
 
 # The part of the shutdown timeout in which any step may begin. A run that is bound to a version gets more,
 # because the workers that replace this one may not be allowed to continue it.

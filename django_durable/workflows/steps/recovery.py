@@ -3,8 +3,6 @@
 Steps, workflow functions and the queries between batches all recover in this way.
 """
 
-from __future__ import annotations
-
 from django_durable.database.errors import ErrorKind, classify_error
 from django_durable.database.retry import UserCodeRetryState, wait_out_shortage
 from django_durable.exceptions import WorkerStopping

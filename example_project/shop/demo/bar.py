@@ -1,7 +1,5 @@
 """A progress bar that is redrawn in place on a terminal, and printed as separate lines otherwise."""
 
-from __future__ import annotations
-
 from django.core.management.base import OutputWrapper
 
 WIDTH = 30

@@ -1,7 +1,5 @@
 """Checks the demo's results for lost or duplicated work."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Simulated customers, who place orders and ask for a refund."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 

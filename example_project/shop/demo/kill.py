@@ -1,7 +1,5 @@
 """Kills a worker at a moment when it is executing runs."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The size and timing of the demo."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

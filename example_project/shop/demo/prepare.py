@@ -1,7 +1,5 @@
 """Prepares the database for the demo."""
 
-from __future__ import annotations
-
 from django.conf import settings
 from django.contrib.auth import get_user_model
 from django.core.management import call_command

@@ -4,8 +4,6 @@ Every step of an order or an import begins with a query. A database execute wrap
 before it has any effect, independently of django_durable's own records.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from contextvars import ContextVar

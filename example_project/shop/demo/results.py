@@ -1,7 +1,5 @@
 """Loads the rows and emails that the demo's workflows have produced."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Runs the demo from start to finish."""
 
-from __future__ import annotations
-
 import signal
 import time
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Stops the demo if the work stalls. Slow progress is never a reason to give up."""
 
-from __future__ import annotations
-
 from time import monotonic
 
 from django.core.management.base import CommandError

@@ -1,7 +1,5 @@
 """The demo's orders and import, and their progress."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

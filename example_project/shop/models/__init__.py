@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from shop.models.body_run import BodyRun
 from shop.models.catalogue_import import CatalogueImport, ImportedRow
 from shop.models.order import Order, OrderLine

@@ -1,7 +1,5 @@
 """The table of the demo's probe. See `shop.demo.probe`."""
 
-from __future__ import annotations
-
 from django.db import models
 from django.db.models.expressions import Func
 

@@ -1,7 +1,5 @@
 """Bulk imports of the public catalogue file."""
 
-from __future__ import annotations
-
 from django.db import models
 from django.urls import reverse
 

@@ -1,7 +1,5 @@
 """Orders and their lines."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Any
 

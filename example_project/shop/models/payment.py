@@ -1,7 +1,5 @@
 """The table of the fake payment provider. See `shop.gateway`."""
 
-from __future__ import annotations
-
 from django.db import models
 
 

@@ -1,7 +1,5 @@
 """The shipments of orders."""
 
-from __future__ import annotations
-
 from django.db import models
 
 from shop.models.order import Order

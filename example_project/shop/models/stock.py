@@ -1,7 +1,5 @@
 """Stock levels and their history."""
 
-from __future__ import annotations
-
 from django.db import models
 
 from shop.models.order import Order

@@ -1,7 +1,5 @@
 """The shop's own actions in the admin."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from unittest.mock import patch
 

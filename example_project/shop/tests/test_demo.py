@@ -1,7 +1,5 @@
 """Tests that the demo's checks detect lost and duplicated work."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Callable
 from datetime import timedelta

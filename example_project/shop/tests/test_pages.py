@@ -1,7 +1,5 @@
 """Tests for the shop's views."""
 
-from __future__ import annotations
-
 import re
 
 from django.contrib.auth.models import User

@@ -1,7 +1,5 @@
 """Tests for the support agent and the approval of refunds."""
 
-from __future__ import annotations
-
 import json
 from importlib.util import find_spec
 from unittest import skipUnless

@@ -1,7 +1,5 @@
 """The shop's workflows, executed without a worker."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from unittest import mock
 

@@ -1,7 +1,5 @@
 """Helpers that create test data."""
 
-from __future__ import annotations
-
 from shop import imports
 from shop.models import Order, OrderLine, Product
 

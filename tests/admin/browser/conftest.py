@@ -1,7 +1,5 @@
 """Fixtures for headless Chromium and a live server with a strict Content Security Policy."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Each page fits the screen, and its controls can be used. Every release of Django changes the markup."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status

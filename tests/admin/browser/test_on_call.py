@@ -1,7 +1,5 @@
 """Common tasks during an incident take no more than a set number of clicks."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 

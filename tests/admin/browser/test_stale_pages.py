@@ -1,7 +1,5 @@
 """Pages that stay open while the server restarts, or while someone else works."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, control

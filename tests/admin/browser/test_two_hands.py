@@ -1,7 +1,5 @@
 """Double clicks, the Back button, and two people on one run."""
 
-from __future__ import annotations
-
 import time
 
 from django_durable.admin.runs.admin import RunAdmin

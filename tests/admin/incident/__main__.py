@@ -3,8 +3,6 @@
 The database is called durable_incident. It is created on the server of DATABASE_URL, or on a temporary one.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import threading

@@ -1,7 +1,5 @@
 """A support agent that follows a script: it looks the order up, and then asks to refund it."""
 
-from __future__ import annotations
-
 from pydantic_ai import Agent
 from pydantic_ai.messages import ModelResponse, TextPart, ToolCallPart, ToolReturnPart
 from pydantic_ai.models.function import FunctionModel

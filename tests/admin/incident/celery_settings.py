@@ -1,7 +1,5 @@
 """Adds Celery's tasks to the incident, for the screenshots."""
 
-from __future__ import annotations
-
 from celery import Celery
 
 from tests.admin.incident.settings import *  # noqa: F403

@@ -1,7 +1,5 @@
 """The runs that only the screenshots need: Celery's tasks, workflows about rows, and two days of trends."""
 
-from __future__ import annotations
-
 import random
 import time
 from datetime import timedelta

@@ -4,8 +4,6 @@ The only thing that is simulated is the passage of time: `move_back` shifts what
 At the end the workers are killed, and their leases are extended, which freezes the scene.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import subprocess

@@ -1,7 +1,5 @@
 """The settings of the incident's workers, and of the command that takes the screenshots."""
 
-from __future__ import annotations
-
 import os
 
 from tests.settings import *  # noqa: F403

@@ -1,7 +1,5 @@
 """The shop's workflows. Its carrier and its mail server are down, and some of its work never finishes."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import os

@@ -3,8 +3,6 @@
 The cases also run on earlier commits, so they use only the public API. Each one checks that its work is done.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

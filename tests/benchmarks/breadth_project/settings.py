@@ -1,7 +1,5 @@
 """The settings for the task backend that BENCH_BACKEND names."""
 
-from __future__ import annotations
-
 import json
 import os
 

@@ -1,7 +1,5 @@
 """The jobs that run on any task backend. Those that are compared with each other all make one query."""
 
-from __future__ import annotations
-
 from django.contrib.auth.models import Group
 from django.tasks import task
 

@@ -1,7 +1,5 @@
 """The jobs that need this package."""
 
-from __future__ import annotations
-
 import time
 
 from django.contrib.auth.models import Group

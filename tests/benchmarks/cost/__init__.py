@@ -10,8 +10,6 @@ The parts, which can be named on the command line:
     pruning       buffers that a worker reads to prune nothing, beside 100,000 runs that are kept
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Counts the calls of Python functions in a process. Resuming a generator counts, but calling C doesn't."""
 
-from __future__ import annotations
-
 import sys
 import threading
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The settings of a worker that counts its calls, and imports the package from the folder BENCH_SOURCE."""
 
-from __future__ import annotations
-
 import os
 import sys
 

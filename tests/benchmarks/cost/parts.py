@@ -1,7 +1,5 @@
 """The measurements. This process enqueues, and both it and the workers connect through the proxy."""
 
-from __future__ import annotations
-
 import json
 import os
 import tempfile

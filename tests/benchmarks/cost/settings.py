@@ -1,7 +1,5 @@
 """The tests' host project with the default options, and Django's default of CONN_MAX_AGE = 0."""
 
-from __future__ import annotations
-
 import json
 import os
 

@@ -1,7 +1,5 @@
 """The runs whose cost is counted. Each appends a line to a file, which costs the database nothing."""
 
-from __future__ import annotations
-
 import os
 import time
 

@@ -8,8 +8,6 @@ new       the first call on a new connection that has made one query, as with CO
 request   the same, including the connecting and that query
 """
 
-from __future__ import annotations
-
 import random
 import time
 from collections import Counter, defaultdict

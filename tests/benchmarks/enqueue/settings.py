@@ -1,7 +1,5 @@
 """A project with this package, and with those of the other queues that are installed."""
 
-from __future__ import annotations
-
 import os
 from importlib.util import find_spec
 

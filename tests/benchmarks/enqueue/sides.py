@@ -1,7 +1,5 @@
 """The ways to enqueue a job with one argument, and the table to which each adds a row."""
 
-from __future__ import annotations
-
 import django
 from celery import Celery
 from django.apps import apps

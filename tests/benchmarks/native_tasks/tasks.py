@@ -1,7 +1,5 @@
 """The functions of the Celery tasks, as tasks of `django.tasks`."""
 
-from __future__ import annotations
-
 from django_durable.tasks import task
 from tests.benchmarks import celery_project
 

@@ -9,8 +9,6 @@ With `--one-core`, `taskset` confines each worker to one core, so that its threa
 Rates are medians. A ratio is the median of the side's rate divided by the loop's in the same round.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

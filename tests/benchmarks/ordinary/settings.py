@@ -1,7 +1,5 @@
 """The settings of the side that BENCH_SIDE names."""
 
-from __future__ import annotations
-
 import json
 import os
 

@@ -8,8 +8,6 @@ In a side that ends in `-computing`, one of the threads computes for as long as 
 has no such side, because its only thread would run no jobs until the computation ends.
 """
 
-from __future__ import annotations
-
 import os
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ measures this checkout and each baseline, and the next round does so in reverse 
 speed drifts affects all of them alike.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import os

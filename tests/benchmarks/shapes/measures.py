@@ -1,7 +1,5 @@
 """Measurement code that is shared by all benchmarked products."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import random

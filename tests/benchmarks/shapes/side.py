@@ -1,7 +1,5 @@
 """Run one measurement: `python -m tests.benchmarks.shapes.side PRODUCT (install | LOAD SIZE)`."""
 
-from __future__ import annotations
-
 import json
 import sys
 from importlib import import_module

@@ -1,7 +1,5 @@
 """The loads on DBOS. It polls every 10 ms, runs 100 workflows at once, and starts children in its process."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """The loads on this package. They also run on earlier commits, so they use only the public API."""
 
-from __future__ import annotations
-
 import os
 import re
 import time

@@ -1,7 +1,5 @@
 """The loads on pgqueuer, with asyncpg, uvloop and batches of 100. All its jobs are async."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Installs the Celery adapter for the tests in this folder only."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from copy import deepcopy
 from unittest import mock

@@ -4,8 +4,6 @@ A name is *honoured* if it has its usual effect, and *irrelevant* if it tunes so
 here, such as prefetching.
 """
 
-from __future__ import annotations
-
 HONOURED_SETTINGS = """
     accept_content enable_utc imports include timezone
     beat_cron_starting_deadline beat_schedule beat_scheduler

@@ -1,7 +1,5 @@
 """A Celery app with its tasks, which know nothing of this package."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

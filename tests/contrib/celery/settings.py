@@ -1,7 +1,5 @@
 """Settings for the worker subprocesses."""
 
-from __future__ import annotations
-
 from tests.contrib.celery import project
 from tests.settings import *  # noqa: F403 (settings are read by name)
 

@@ -1,7 +1,5 @@
 """Chains, groups, chords and links, also when workers crash and operators retry."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Celery tasks in a project that keeps the queue `bulk` in a second database."""
 
-from __future__ import annotations
-
 import pytest
 from celery import chord, signals
 from django.core.management import call_command

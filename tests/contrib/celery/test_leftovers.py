@@ -1,7 +1,5 @@
 """The adapter keeps working whatever a task does to its thread or its session."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import cache
 

@@ -1,7 +1,5 @@
 """A task's run, result, errbacks and following tasks all agree on the outcome of each attempt."""
 
-from __future__ import annotations
-
 import logging
 import os
 import sys

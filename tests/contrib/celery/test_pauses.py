@@ -1,7 +1,5 @@
 """Pausing, holding and discarding Celery tasks."""
 
-from __future__ import annotations
-
 import pytest
 from celery import chord
 from django.core.management import call_command

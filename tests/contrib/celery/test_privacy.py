@@ -3,8 +3,6 @@
 The tests use the recipes of the manual. They are in this folder because they include Celery's tasks.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 import sys

@@ -3,8 +3,6 @@
 See `tests/system/options_under_operations`.
 """
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest
@@ -12,8 +10,6 @@ import pytest
 from tests.contrib.celery.project import app
 from tests.system.options_under_operations.kinds import Kind
 from tests.system.options_under_operations.table import check_cell, check_probe, judge, list_cells, list_rows  # noqa: F401
-
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 
 
 class CeleryTask(Kind):

@@ -1,7 +1,5 @@
 """Remote commands, which are answered from the database."""
 
-from __future__ import annotations
-
 import socket
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal

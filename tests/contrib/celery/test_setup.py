@@ -1,7 +1,5 @@
 """Periodic tasks, moving one queue at a time, and the features that are refused."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from contextlib import nullcontext

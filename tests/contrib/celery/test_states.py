@@ -1,7 +1,5 @@
 """update_state() inside a transaction or on an event loop."""
 
-from __future__ import annotations
-
 import pytest
 from celery.exceptions import SoftTimeLimitExceeded
 from django.db import connection, transaction

@@ -1,7 +1,5 @@
 """Each Celery feature is supported, irrelevant, or reported as unsupported."""
 
-from __future__ import annotations
-
 import inspect
 from datetime import timedelta
 from unittest import mock

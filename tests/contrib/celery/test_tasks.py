@@ -1,7 +1,5 @@
 """Sending and executing single Celery tasks."""
 
-from __future__ import annotations
-
 import asyncio
 import pickle
 import re

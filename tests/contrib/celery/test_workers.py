@@ -1,7 +1,5 @@
 """Celery tasks on `run_queues`, with its threads and processes."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

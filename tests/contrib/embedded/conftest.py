@@ -1,7 +1,5 @@
 """A new project that uses the embedded server, with no PostgreSQL on its path."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import subprocess

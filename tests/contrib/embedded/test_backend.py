@@ -1,7 +1,5 @@
 """Django's commands and test runners work with the backend, and mistakes in its setup are explained."""
 
-from __future__ import annotations
-
 import subprocess
 
 import pytest

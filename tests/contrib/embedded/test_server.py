@@ -1,7 +1,5 @@
 """The server runs as long as a process uses it, and its data is never lost."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -1,7 +1,5 @@
 """The hook for django-tenants is tested with that package, in `tests/system/production_stack`."""
 
-from __future__ import annotations
-
 from unittest.mock import MagicMock
 
 import pytest

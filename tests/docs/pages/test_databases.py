@@ -1,7 +1,5 @@
 """The commands of this page run against a real second database in `test_command_blocks.py`."""
 
-from __future__ import annotations
-
 import pytest
 from django.contrib.auth.models import User
 

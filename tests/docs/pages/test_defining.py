@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import time
 from unittest.mock import Mock
 
@@ -7,10 +5,10 @@ import pytest
 from django.contrib.auth.models import User
 from django.core.management import get_commands
 from django.db import transaction
+from django.tasks.exceptions import InvalidTask
 
 from django_durable import control, gather, retrieve
 from django_durable.exceptions import TransitionRefused
-from django_durable.tasks.contract import InvalidTask
 from django_durable.testing import advance, assert_not_enqueued, drain, enqueued
 from django_durable.worker.in_web_server import BackgroundWorker
 from tests.docs.blocks import commands_to_run

@@ -1,7 +1,5 @@
 """docs/production/deploying.md. Its files for process managers are tested in test_command_blocks.py."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

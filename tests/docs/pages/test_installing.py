@@ -1,9 +1,7 @@
-from __future__ import annotations
-
 from django.apps import apps
+from django.tasks import task_backends
 
 from django_durable.tasks import DurableBackend
-from django_durable.tasks.contract import task_backends
 
 
 def test_the_settings_install_the_app_and_its_task_backend(load_page, settings):

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from django.contrib.admin import AdminSite
 from django.urls import path
 

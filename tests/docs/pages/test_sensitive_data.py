@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from django_durable import recv, sleep, workflow
 from django_durable.erasure import erase
 from django_durable.models import WorkflowStatus

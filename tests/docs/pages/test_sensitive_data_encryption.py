@@ -1,7 +1,5 @@
 """A serializer that encrypts, with the recipe from the guide on sensitive data."""
 
-from __future__ import annotations
-
 import re
 from io import StringIO
 

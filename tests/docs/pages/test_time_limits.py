@@ -1,12 +1,10 @@
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import pytest
+from django.tasks import task_backends
 
 from django_durable import control, workflow_id
 from django_durable.exceptions import SoftTimeout
-from django_durable.tasks.contract import task_backends
 from django_durable.testing import drain
 
 COOPERATIVE = """

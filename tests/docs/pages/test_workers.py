@@ -1,7 +1,5 @@
 """The autoscaling recipe in docs/production/workers.md."""
 
-from __future__ import annotations
-
 import json
 import re
 from datetime import timedelta

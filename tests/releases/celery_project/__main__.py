@@ -4,8 +4,6 @@
 for tasks that run at most once or are on hold.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

@@ -1,7 +1,5 @@
 """The tasks that are cut off or on hold in the dumps from 0.6.0 on. Leave the tasks as they are."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

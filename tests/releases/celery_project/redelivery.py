@@ -1,7 +1,5 @@
 """The task that is between two redeliveries in the dumps from 0.5.0 on. Leave the task as it is."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

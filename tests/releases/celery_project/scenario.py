@@ -1,7 +1,5 @@
 """Runs this project from a test, on the test's database."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

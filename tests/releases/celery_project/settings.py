@@ -1,7 +1,5 @@
 """A project with the Celery adapter. It runs in processes of its own."""
 
-from __future__ import annotations
-
 import environ
 
 from tests.releases.celery_project import at_most_once, redelivery, tasks  # noqa: F401 (the app's tasks)

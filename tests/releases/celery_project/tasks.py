@@ -1,7 +1,5 @@
 """The Celery tasks that are in the dumps from 0.4.0 on. Leave them as they are."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from celery import Celery

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import environ
 
 DATABASES = {"default": environ.Env().db("DATABASE_URL")}

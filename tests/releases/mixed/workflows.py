@@ -1,7 +1,5 @@
 """Workflows that wait three times, so that a different release can execute each stretch."""
 
-from __future__ import annotations
-
 import asyncio
 import enum
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 `finish` drops the schema of one, continues both runs, and prints their outcomes as JSON.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

@@ -1,7 +1,5 @@
 """A project with django-tenants. It runs in processes of its own."""
 
-from __future__ import annotations
-
 import environ
 
 DATABASES = {"default": environ.Env().db("DATABASE_URL", engine="django_tenants.postgresql_backend")}

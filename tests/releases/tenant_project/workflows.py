@@ -1,7 +1,5 @@
 """The workflow of a tenant that is in the dumps from 0.6.0 on. Leave it as it is."""
 
-from __future__ import annotations
-
 from django.db import connection
 
 from django_durable import recv, step, workflow

@@ -1,7 +1,5 @@
 """A warning is logged when a parent holds the capacity that its children need."""
 
-from __future__ import annotations
-
 import logging
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """The explanation of why a run is waiting names the cause and what will end the wait."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from uuid import uuid4
 

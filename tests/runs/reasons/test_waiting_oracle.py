@@ -1,7 +1,5 @@
 """The reported reasons for waiting agree with what a worker actually claims."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

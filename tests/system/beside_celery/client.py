@@ -1,7 +1,5 @@
 """Sends the scenarios to one of the two workers, and reports what became of them. It runs in the project."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """Fixtures for a project that can run on either Celery's worker or the adapter."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

@@ -1,7 +1,5 @@
 """The intended differences from Celery's worker. Each has a section in docs/reference/integrations.md."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

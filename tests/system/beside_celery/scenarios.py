@@ -1,7 +1,5 @@
 """The scenarios that both workers run. Each one disrupts the task labelled `subject`."""
 
-from __future__ import annotations
-
 from celery import Signature, chord, group
 
 DISTURBANCES = ("undisturbed", "lost connection", "killed", "killed with acks_late", "TERM")

@@ -1,7 +1,5 @@
 """Tasks that are scripted by their arguments, and record each effect, hook and signal."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

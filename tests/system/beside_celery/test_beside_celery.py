@@ -1,7 +1,5 @@
 """The same scenarios have the same effects, results, hooks and signals on both workers."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Both workers load a project once, and its tasks leave the same lines in its logs."""
 
-from __future__ import annotations
-
 from collections import Counter
 from contextlib import closing
 

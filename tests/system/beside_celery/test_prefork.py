@@ -1,7 +1,5 @@
 """With CELERY_WORKER_POOL = "prefork", `run_queues` treats its task processes as Celery's worker does."""
 
-from __future__ import annotations
-
 import fcntl
 import signal
 import time

@@ -1,7 +1,5 @@
 """A task that is cut off starts again only if it has `acks_late`, and one that hasn't begun always runs."""
 
-from __future__ import annotations
-
 import os
 import signal
 import time

@@ -1,7 +1,5 @@
 """Chains and chords on a worker whose database keeps restarting."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

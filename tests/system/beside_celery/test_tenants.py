@@ -1,7 +1,5 @@
 """As on Celery, a task's connection is set up after `task_prerun`, where a project may choose its tenant."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

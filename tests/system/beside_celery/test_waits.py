@@ -1,7 +1,5 @@
 """Waits for results end as on Celery, even if the waiting task has the worker's only slot."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing, contextmanager
 

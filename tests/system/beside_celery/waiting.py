@@ -1,7 +1,5 @@
 """Tasks and callers that wait for results. It runs in the project."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

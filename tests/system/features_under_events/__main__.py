@@ -5,8 +5,6 @@
 The workers' log goes to standard error. Without an event, this lists the cells of the table.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import signal

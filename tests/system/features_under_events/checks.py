@@ -1,7 +1,5 @@
 """The invariants that are checked for every combination of a feature and an event."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from django_durable import Status

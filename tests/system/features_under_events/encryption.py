@@ -1,7 +1,5 @@
 """The serializer of the event "key rotation"."""
 
-from __future__ import annotations
-
 import os
 
 from cryptography.fernet import Fernet, MultiFernet

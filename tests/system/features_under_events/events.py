@@ -15,8 +15,6 @@ To add one, suppose that every feature must survive Ctrl-C:
    finds the new event by itself: `pytest tests/system/features_under_events -k Ctrl-C`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """The rows of the table. To add one, write its workflow in workflows.py, and list it in FEATURES."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from django.contrib.auth.models import Group, User

@@ -1,7 +1,5 @@
 """What the code of the runs did, recorded where no rollback or crash can erase it."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

@@ -1,7 +1,5 @@
 """Every workflow holds a row of this model. With RENAMED in the environment, it has a new name."""
 
-from __future__ import annotations
-
 import os
 
 from django.db import models

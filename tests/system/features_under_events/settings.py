@@ -1,7 +1,5 @@
 """The settings of a scenario and its workers."""
 
-from __future__ import annotations
-
 import os
 
 from tests.settings import *  # noqa: F403 (settings are read by name)

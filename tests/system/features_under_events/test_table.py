@@ -1,7 +1,5 @@
 """Every feature keeps its guarantees under every event. One scenario per event covers all features."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -4,8 +4,6 @@ With `undoable`, its preparation has an undo. Workers with INCOMPATIBLE in their
 version of this code, which adds a step at the start, renames the undo and lacks the tasks.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 from contextlib import contextmanager, nullcontext

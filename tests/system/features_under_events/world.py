@@ -1,7 +1,5 @@
 """One scenario: a server, its workers, and runs of every feature that are in the middle of their work."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

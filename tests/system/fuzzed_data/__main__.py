@@ -9,8 +9,6 @@ an empty, migrated database in DATABASE_URL.
 
 # ruff: noqa: E402 - Django must be set up before the other imports
 
-from __future__ import annotations
-
 import argparse
 import io
 import json

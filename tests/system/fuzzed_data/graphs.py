@@ -1,7 +1,5 @@
 """Generates errors that hold circular, deep and wide values."""
 
-from __future__ import annotations
-
 from collections import OrderedDict, defaultdict, deque
 from dataclasses import dataclass
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Generates almost valid inputs: real tags, loaded classes, and mutations of stored values."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import json

@@ -1,7 +1,5 @@
 """Decoding input never opens a file, starts a process, imports a script or raises an undocumented error."""
 
-from __future__ import annotations
-
 import json
 import os
 import platform

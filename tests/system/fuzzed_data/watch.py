@@ -1,7 +1,5 @@
 """An audit hook that blocks and reports what a reader must never do, and classes that report calls."""
 
-from __future__ import annotations
-
 import os
 import sys
 import zoneinfo

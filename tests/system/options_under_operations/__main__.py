@@ -1,7 +1,5 @@
 """Writes the manual's table of the options that operations drop."""
 
-from __future__ import annotations
-
 from tests.system.options_under_operations.exceptions import MANUAL, update_manual
 
 MANUAL.write_text(update_manual(MANUAL.read_text()))

@@ -1,7 +1,5 @@
 """The function that one cell tests, and a record of what its runs do."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import contextmanager, nullcontext
 from contextvars import Context

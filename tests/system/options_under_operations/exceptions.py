@@ -1,7 +1,5 @@
 """The cells of the table that don't hold. Those that drop an option make up a table in the manual."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """How tasks and workflows spell the options of the table."""
 
-from __future__ import annotations
-
 from inspect import signature
 
 from django_durable import decorators, workflow

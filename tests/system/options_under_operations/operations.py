@@ -1,7 +1,5 @@
 """The columns of the table. Each leaves one unfinished run with the argument PLACE, and returns its id."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Collection
 from contextvars import Context

@@ -1,7 +1,5 @@
 """The rows of the table: each option, with a probe that checks its promise by the behaviour of `case.run`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The rows of the privacy table: runs that hold a marked value in each kind of payload."""
 
-from __future__ import annotations
-
 import logging
 import re
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Lists the cells of the table, and finds the verdict of one."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable.exceptions import InvalidOption, TransitionRefused, WorkflowIDInUse
@@ -41,8 +39,9 @@ def list_cells(kind):
 @pytest.fixture
 def judge(db, settings, monkeypatch):
     """Return a function that executes a cell, and returns its verdict with the error that explains it."""
+    from django.tasks.exceptions import InvalidTask
+
     from django_durable.tasks import execution
-    from django_durable.tasks.contract import InvalidTask
 
     settings.DURABLE = {"CONTEXT": [TENANT_HOOK], "SUSPEND_AFTER": 0}
     settings.TASKS = {

@@ -1,7 +1,5 @@
 """The table knows every option and operation of the code, and the manual has its exceptions."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import control, schedules

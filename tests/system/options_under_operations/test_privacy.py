@@ -5,8 +5,6 @@ are read from the code. The exceptions below are those that the manual states. C
 tests in tests/contrib/celery/test_privacy.py.
 """
 
-from __future__ import annotations
-
 import logging
 from collections import defaultdict
 from importlib import import_module, reload
@@ -28,7 +26,6 @@ from tests.support.commands import list_commands
 from tests.support.context import TENANT_HOOK
 from tests.testapp.models import Customer
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = pytest.mark.django_db(transaction=True)
 
 METADATA = {"id", "key", "attribute", "context"}

@@ -1,13 +1,10 @@
 """Every option of tasks and workflows keeps its promise under every operation. See __init__.py."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.system.options_under_operations.kinds import Task, Workflow
 from tests.system.options_under_operations.table import check_cell, check_probe, judge, list_cells, list_rows  # noqa: F401
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 KINDS = [Task(), Workflow()]
 
 

@@ -1,7 +1,5 @@
 """Fixtures for real servers and processes. Everything they start is stopped when the test ends."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack, closing
 
 import pytest

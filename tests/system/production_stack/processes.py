@@ -1,7 +1,5 @@
 """Programs that a test starts, and a small Django project to start them in."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

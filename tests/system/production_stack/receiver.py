@@ -1,7 +1,5 @@
 """A loopback server that accepts what Sentry's SDK and OpenTelemetry's OTLP exporter send."""
 
-from __future__ import annotations
-
 import gzip
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer

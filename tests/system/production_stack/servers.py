@@ -1,7 +1,5 @@
 """Real PostgreSQL servers and PgBouncer on loopback ports."""
 
-from __future__ import annotations
-
 import atexit
 import os
 import pwd

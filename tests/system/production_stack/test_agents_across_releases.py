@@ -1,7 +1,5 @@
 """An agent can move between workers of two releases, even if its provider reuses tool call ids."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

@@ -1,7 +1,5 @@
 """Workflows that use anyio, pydantic-ai, aiolimiter, tenacity, uvloop and Sentry, in real workers."""
 
-from __future__ import annotations
-
 from textwrap import dedent
 
 import pytest

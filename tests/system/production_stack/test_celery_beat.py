@@ -1,7 +1,5 @@
 """`durable_schedules import-beat` against the real django-celery-beat."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime, timedelta
 from importlib.util import find_spec

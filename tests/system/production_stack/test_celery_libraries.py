@@ -1,7 +1,5 @@
 """The Celery adapter beside the `celery` command and the libraries that projects use with it."""
 
-from __future__ import annotations
-
 import socket
 
 import pytest

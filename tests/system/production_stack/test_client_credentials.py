@@ -1,7 +1,5 @@
 """Real clients fail against a mock on loopback, and no table holds their credentials afterwards."""
 
-from __future__ import annotations
-
 import base64
 import re
 import threading

@@ -1,7 +1,5 @@
 """The runs of a deleted tenant fail, and never reach the tables of the same name in the public schema."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

@@ -1,7 +1,5 @@
 """Real workers go through everyday migrations, and through an upgrade of the package's files."""
 
-from __future__ import annotations
-
 import shutil
 
 import django

@@ -1,7 +1,5 @@
 """With django-tenants, a call is never the duplicate of another tenant's."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

@@ -1,7 +1,5 @@
 """Real workers through promotions, frozen processes and crashes."""
 
-from __future__ import annotations
-
 import signal
 
 import pytest

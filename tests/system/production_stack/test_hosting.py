@@ -1,7 +1,5 @@
 """Workers cope with what managed servers and their tools do: grants, policies, locks and pg_repack."""
 
-from __future__ import annotations
-
 from contextlib import contextmanager
 
 import psycopg

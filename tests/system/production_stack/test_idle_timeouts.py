@@ -1,7 +1,5 @@
 """A worker replaces a connection that has hit an idle timeout, unless the job may have lost state with it."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest

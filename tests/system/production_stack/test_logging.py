@@ -1,7 +1,5 @@
 """A project's log handlers can't leave a real worker half dead, and its errors show the project's code."""
 
-from __future__ import annotations
-
 import signal
 import time
 

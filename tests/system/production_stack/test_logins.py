@@ -1,7 +1,5 @@
 """A worker whose password or role is rejected leaves its runs to other workers."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -1,7 +1,5 @@
 """A machine that vanishes doesn't keep its locks, and a worker that is cut off blames the network."""
 
-from __future__ import annotations
-
 import signal
 import sys
 from contextlib import closing

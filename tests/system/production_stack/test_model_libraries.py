@@ -1,7 +1,5 @@
 """In a real worker, steps see the current rows of models that libraries have extended."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 

@@ -1,7 +1,5 @@
 """The package works beside django-model-utils, Django REST framework and django-test-migrations."""
 
-from __future__ import annotations
-
 SETTINGS = """
 INSTALLED_APPS += ["django.contrib.contenttypes"]
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}

@@ -1,7 +1,5 @@
 """A step returns responses of OpenAI's SDK, and a worker that has never made a request replays them."""
 
-from __future__ import annotations
-
 WORKFLOWS = """
 import json
 

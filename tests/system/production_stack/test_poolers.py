@@ -1,7 +1,5 @@
 """A worker behind PgBouncer."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 
 import psycopg

@@ -1,7 +1,5 @@
 """The API, the admin and a worker work beside packages that wrap Django's cursor or replace its backend."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.stages import thorough_cases

@@ -1,7 +1,5 @@
 """What a real worker does to its process and its children, beside Sentry and OpenTelemetry."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import socket

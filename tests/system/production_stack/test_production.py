@@ -3,8 +3,6 @@
 With THOROUGH=1 there are more orders and failovers, and a worker and the poolers are killed in between.
 """
 
-from __future__ import annotations
-
 import json
 import signal
 from collections import Counter, defaultdict

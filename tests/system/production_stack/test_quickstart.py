@@ -1,7 +1,5 @@
 """The README and the Quickstart work in an empty folder, and print the output that they show."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -1,7 +1,5 @@
 """A restart of the server that loses no commit."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.system.production_stack.processes import until

@@ -1,7 +1,5 @@
 """Workers and migrations cope with restricted database roles and with other open transactions."""
 
-from __future__ import annotations
-
 import psycopg
 import pytest
 

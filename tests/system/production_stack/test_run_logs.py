@@ -1,7 +1,5 @@
 """The manual's LOGGING setting stores the lines of every kind of job in a real worker."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

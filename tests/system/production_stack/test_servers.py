@@ -1,7 +1,5 @@
 """The server fixtures work as intended. For example, a simulated failover really loses commits."""
 
-from __future__ import annotations
-
 import pytest
 
 

@@ -1,7 +1,5 @@
 """However a project connects, a job sees the session that Django would give it on a new connection."""
 
-from __future__ import annotations
-
 import json
 import random
 

@@ -1,7 +1,5 @@
 """With django-tenants, a run has its tenant in the same way as the request that enqueued it."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from http.client import HTTPConnection
 

@@ -1,7 +1,5 @@
 """With django-tenants and no further setup, a tenant's site shows and changes only that tenant's runs."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

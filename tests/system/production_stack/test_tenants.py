@@ -1,7 +1,5 @@
 """With django-tenants, all the work of a run happens in its tenant's schema, and no other run sees it."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

@@ -1,7 +1,5 @@
 """The time limits of tenacity, backoff and anyio get a warning in a workflow function, and nowhere else."""
 
-from __future__ import annotations
-
 import asyncio
 import linecache
 import re

@@ -1,7 +1,5 @@
 """A worker inside real web servers, set up as the documentation says."""
 
-from __future__ import annotations
-
 import signal
 from http.client import HTTPConnection
 

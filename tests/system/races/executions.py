@@ -1,7 +1,5 @@
 """Helpers that perform one side of a race: a claim, a command or a write."""
 
-from __future__ import annotations
-
 from typing import Any
 from uuid import UUID, uuid4
 

@@ -1,7 +1,5 @@
 """Helpers that enqueue and claim runs, for races between claims."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 from django_durable.claims.claimer import Claimer, ClaimResult

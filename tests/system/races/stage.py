@@ -1,7 +1,5 @@
 """Steps several concurrent claims through their statements, one at a time."""
 
-from __future__ import annotations
-
 import random
 import threading
 from collections.abc import Callable, Iterator

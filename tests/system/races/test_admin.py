@@ -1,7 +1,5 @@
 """Admin pages neither wait for row locks nor block writes."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import connection
 from django.urls import reverse

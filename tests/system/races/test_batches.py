@@ -1,7 +1,5 @@
 """Children, messages, events and waits stay correct when a worker writes them in one batch."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterator

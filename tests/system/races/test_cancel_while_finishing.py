@@ -1,7 +1,5 @@
 """When a run finishes while it is being cancelled, the first commit wins."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status

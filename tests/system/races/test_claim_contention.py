@@ -1,7 +1,5 @@
 """Claims that contend with each other take turns, but never wait indefinitely."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from uuid import uuid4
 

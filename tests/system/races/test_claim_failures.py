@@ -1,7 +1,5 @@
 """A failed claim changes nothing, and the next claim notices changes to the queue."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from datetime import timedelta

@@ -6,8 +6,6 @@ then show that no limit was exceeded and no run was claimed twice.
 A longer run: CLAIM_WORLDS=20000 python -m pytest tests/system/races/test_claim_interleavings.py
 """
 
-from __future__ import annotations
-
 import os
 import random
 import threading

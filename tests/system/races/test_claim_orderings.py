@@ -1,7 +1,5 @@
 """In specific interleavings, a claim skips what another has locked and exceeds no limit."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Commands survive deadlocks, and concurrent readers see a consistent state."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import connection
 

@@ -1,7 +1,5 @@
 """Two concurrent commands on a run act as if one ran after the other."""
 
-from __future__ import annotations
-
 import threading
 
 import pytest
@@ -30,7 +28,7 @@ def said(verb, run):
     """Whether the verb was done."""
     try:
         return bool(VERBS[verb](run))
-    except (TransitionRefused, WorkflowNotFound):
+    except TransitionRefused, WorkflowNotFound:
         return False
 
 

@@ -1,7 +1,5 @@
 """Concurrent claims never take the same run or exceed a limit."""
 
-from __future__ import annotations
-
 import threading
 from contextlib import contextmanager
 

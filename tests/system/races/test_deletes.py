@@ -1,7 +1,5 @@
 """Deleting a run during concurrent writes leaves no rows for a later run with the same id."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

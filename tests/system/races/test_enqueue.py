@@ -1,7 +1,5 @@
 """Concurrent enqueues with the same id or deduplication id create one run."""
 
-from __future__ import annotations
-
 import threading
 
 import pytest

@@ -1,7 +1,5 @@
 """Database errors don't fail a run that is executed without a worker."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress

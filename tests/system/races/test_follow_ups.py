@@ -1,7 +1,5 @@
 """When commands race with a run's end, no undo is lost and no undone run continues."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

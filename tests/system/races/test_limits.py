@@ -1,7 +1,5 @@
 """Editing a limit concurrently with another edit or a claim."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

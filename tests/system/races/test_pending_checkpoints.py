@@ -1,7 +1,5 @@
 """A workflow continues while its checkpoint is being written, but only up to its next durable call."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import threading

@@ -1,7 +1,5 @@
 """A locked run delays only its own checkpoints, which stay in order."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Iterator

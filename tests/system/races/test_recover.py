@@ -1,7 +1,5 @@
 """Recovery races with a worker that is presumed dead but still writes."""
 
-from __future__ import annotations
-
 import threading
 
 import pytest

@@ -1,7 +1,5 @@
 """`start()` executes a durable run immediately in the calling process."""
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

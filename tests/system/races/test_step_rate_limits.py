@@ -1,7 +1,5 @@
 """Concurrent steps and claims together never exceed the rate limit of a key."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

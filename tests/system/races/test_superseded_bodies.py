@@ -1,7 +1,5 @@
 """No durable call of a superseded execution has any effect."""
 
-from __future__ import annotations
-
 import threading
 from functools import partial
 

@@ -1,7 +1,5 @@
 """A superseded execution's writes of every kind are refused, however it was superseded."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from functools import partial
 

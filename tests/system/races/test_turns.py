@@ -1,7 +1,5 @@
 """Ordered and deduplicated runs start once and in order despite concurrent transactions."""
 
-from __future__ import annotations
-
 import threading
 from datetime import timedelta
 from uuid import uuid4

@@ -1,7 +1,5 @@
 """No wake-up is lost when a run suspends just as the thing it waits for arrives."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, send

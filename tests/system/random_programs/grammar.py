@@ -1,7 +1,5 @@
 """Generates programs, as trees of dictionaries. Each node has a `kind`, an `id`, and perhaps `parts`."""
 
-from __future__ import annotations
-
 from itertools import count
 from random import Random
 

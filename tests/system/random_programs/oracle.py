@@ -1,7 +1,5 @@
 """Predicts a program's result and effects from its tree alone, and compares them with what has happened."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter, defaultdict
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Random programs neither repeat nor lose work, and one retry heals them. See `__init__.py` for options."""
 
-from __future__ import annotations
-
 import logging
 
 import pytest

@@ -1,7 +1,5 @@
 """Plays programs side by side in one worker, in rounds of an hour. A round ends when all runs are waiting."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections import Counter

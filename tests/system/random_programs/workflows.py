@@ -1,7 +1,5 @@
 """Executes the programs of `grammar.py`. Each leaf returns its path, and notes what it does in a `World`."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from contextlib import nullcontext, suppress

@@ -1,7 +1,5 @@
 """Configures a second database for the tests in this folder only."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 
 import pytest

@@ -1,7 +1,5 @@
 """A router and workflows of a project that keeps the queues named bulk… in a second database."""
 
-from __future__ import annotations
-
 from django_durable import control, recv, send, set_event, step, workflow, write_stream
 from django_durable.registry import workflows
 

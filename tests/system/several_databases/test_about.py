@@ -1,7 +1,5 @@
 """A model instance and its runs can be in different databases."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status

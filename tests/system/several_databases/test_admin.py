@@ -1,7 +1,5 @@
 """One admin shows each database, and a form acts on the one that its page showed."""
 
-from __future__ import annotations
-
 import re
 from html import unescape
 from urllib.parse import parse_qs, urljoin, urlsplit

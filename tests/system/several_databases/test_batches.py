@@ -1,7 +1,5 @@
 """Batches of rows that are in another database than their run."""
 
-from __future__ import annotations
-
 import pytest
 from django.apps import apps
 from django.core.management import CommandError

@@ -1,7 +1,5 @@
 """Workers, schedules, commands and checks with two databases."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from io import StringIO
 from threading import Barrier

@@ -1,7 +1,5 @@
 """Pausing a workflow and discarding work apply to every database."""
 
-from __future__ import annotations
-
 import pytest
 from django.core.management import CommandError, call_command
 

@@ -1,7 +1,5 @@
 """A connection pool timeout is attributed to that pool's database."""
 
-from __future__ import annotations
-
 import socket
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress

@@ -1,7 +1,5 @@
 """A run loads its model instances from the database that takes their writes."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """A dead connection that a worker kept between tasks doesn't fail the next task, in any database."""
 
-from __future__ import annotations
-
 import threading
 from contextlib import nullcontext, suppress
 

@@ -1,7 +1,5 @@
 """Runs live in the database of their queue, and are found there."""
 
-from __future__ import annotations
-
 import json
 from io import StringIO
 

@@ -1,7 +1,5 @@
 """Runs a range of seeds, or replays one. The package's docstring has examples."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

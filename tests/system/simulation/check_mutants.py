@@ -3,8 +3,6 @@
 This takes long, so it runs only when it is named: python -m pytest tests/system/simulation/check_mutants.py
 """
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """What the engine promises, as checks of the stored state after each commit."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Faults that the engine has had or could have. The simulation must find each of them."""
 
-from __future__ import annotations
-
 import inspect
 import textwrap
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@ A statement that needs a lock really waits in the server while others act. Two s
 the lock is released, so only one waits at a time. Another fails with a deadlock or a lock timeout.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re

@@ -1,7 +1,5 @@
 """The simulation replaces the engine's threads and clock for good, so tests run it in a separate process."""
 
-from __future__ import annotations
-
 import subprocess
 
 from tests.meta.tree import ROOT

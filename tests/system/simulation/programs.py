@@ -4,8 +4,6 @@ A program is a list of operations `[kind, label, *programs]`. Each operation ret
 results of its programs. The modules in `features` add more kinds.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import Callable, Iterator, Sequence
@@ -132,12 +130,16 @@ def matches(program: Program, results: Any, *, children_may_end: bool) -> bool:
         if kind in ("child", "first"):
             return any(fit(inner, value) for inner in programs)
         if kind in ("gather", "branches", "in_order"):
-            return len(value) == len(programs) and all(map(fit, programs, value))
+            return len(value) == len(programs) and all(map(fit, programs, value, strict=True))
         may_miss = kind == "recv_briefly" or (kind == "talk" and children_may_end)
         return value == label or (may_miss and value is None)
 
     def fit(program: Program, values: Any) -> bool:
-        return isinstance(values, list) and len(values) == len(program) and all(map(fits, program, values))
+        return (
+            isinstance(values, list)
+            and len(values) == len(program)
+            and all(map(fits, program, values, strict=True))
+        )
 
     return fit(program, results)
 

@@ -3,8 +3,6 @@
 Only names in the package's own modules are replaced. The standard library stays as it is.
 """
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import gc

@@ -1,7 +1,5 @@
 """Runs threads one at a time, in an order that a seed chooses, on a clock that jumps when all wait."""
 
-from __future__ import annotations
-
 import math
 import random
 import threading

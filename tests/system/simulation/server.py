@@ -1,7 +1,5 @@
 """The simulation's database, and the sessions that it keeps open from one seed to the next."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The smallest project that can run workers. `Server` creates its database."""
 
-from __future__ import annotations
-
 import os
 
 from example_project import devdb

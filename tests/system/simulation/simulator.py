@@ -1,7 +1,5 @@
 """Runs seeds one after the other in this process."""
 
-from __future__ import annotations
-
 import gc
 import hashlib
 import logging

@@ -1,7 +1,5 @@
 """A few simulation seeds pass, and each is reproducible regardless of the seeds before it."""
 
-from __future__ import annotations
-
 import re
 
 from tests.system.simulation.process import simulate

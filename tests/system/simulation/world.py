@@ -1,7 +1,5 @@
 """One seed: its workers, runs, commands and faults."""
 
-from __future__ import annotations
-
 import logging
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator

@@ -1,7 +1,5 @@
 """Long runs with real workers and real faults. Each starts its own PostgreSQL and exits with 1 on a fault."""
 
-from __future__ import annotations
-
 import argparse
 import math
 import sys

@@ -1,7 +1,5 @@
 """The workflows of the stress tests."""
 
-from __future__ import annotations
-
 import os
 import time
 

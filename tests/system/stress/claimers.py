@@ -5,8 +5,6 @@ This starts one, which prints "ready" and then waits for a line of input:
     python -m tests.system.stress.claimers '{"queues": ["one"], "slots": 20, "seconds": 20}'
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -5,8 +5,6 @@ while runs keep coming. A worker that stops gives back what does not end within 
 in newer code. Each run must succeed with the result of its steps, and no finished step may begin again.
 """
 
-from __future__ import annotations
-
 import signal
 import subprocess
 import sys

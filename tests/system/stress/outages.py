@@ -5,8 +5,6 @@ Then the database refuses every connection for so many seconds. Afterwards a ste
 begun again, each run must have ended well within a lease, and all slots must work at the same time.
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Iterator

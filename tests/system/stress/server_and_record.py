@@ -1,7 +1,5 @@
 """The PostgreSQL server of a stress test, and the file in which its steps are logged."""
 
-from __future__ import annotations
-
 import os
 import sys
 import tempfile

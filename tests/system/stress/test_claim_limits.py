@@ -3,8 +3,6 @@
 A longer run: CLAIM_SECONDS=300 python -m pytest tests/system/stress/test_claim_limits.py --timeout 900
 """
 
-from __future__ import annotations
-
 import os
 import random
 import time

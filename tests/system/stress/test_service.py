@@ -1,7 +1,5 @@
 """A worker's services can be started, stopped and woken from many threads at once."""
 
-from __future__ import annotations
-
 import random
 import threading
 import time

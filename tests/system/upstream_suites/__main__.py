@@ -1,7 +1,5 @@
 """Run the tests of Django and django-tasks-db, and Wagtail if it is installed, on DurableBackend."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

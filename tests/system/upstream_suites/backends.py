@@ -3,8 +3,6 @@
 Apps declare tasks before models are loaded, so imports that need models are deferred.
 """
 
-from __future__ import annotations
-
 from typing import Any
 from uuid import uuid4
 

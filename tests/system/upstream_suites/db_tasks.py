@@ -1,7 +1,5 @@
 """The tasks that the tests of django-tasks-db call: its source release leaves them out."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import Any

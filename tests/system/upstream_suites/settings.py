@@ -1,7 +1,5 @@
 """The test settings, with DurableBackend as the task backend."""
 
-from __future__ import annotations
-
 from tests.settings import *  # noqa: F403 - settings are what a module holds
 
 DURABLE = {"NOTIFY": False}  # The tests allow an enqueue one query, and the notification is a second.

@@ -1,7 +1,5 @@
 """A pytest plugin that skips the third-party tests that don't apply, each with a reason."""
 
-from __future__ import annotations
-
 import inspect
 
 import pytest

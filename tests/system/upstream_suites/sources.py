@@ -1,7 +1,5 @@
 """Downloads the source releases that contain the third-party tests."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

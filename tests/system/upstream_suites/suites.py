@@ -1,7 +1,5 @@
 """Lists the third-party test modules, and the substitutions that point them at this backend."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Settings for a standard Wagtail site, with TASKS set to this backend."""
 
-from __future__ import annotations
-
 from tests.system.upstream_suites.settings import *  # noqa: F403 - settings are what a module holds
 from tests.system.upstream_suites.settings import INSTALLED_APPS
 from tests.system.upstream_suites.sources import CACHE

@@ -1,7 +1,5 @@
 """A worker runs Wagtail's tasks, which use the django-tasks backport on every Django version."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

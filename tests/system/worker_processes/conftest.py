@@ -1,7 +1,5 @@
 """The `start` fixture, which starts worker processes and stops them after the test."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any

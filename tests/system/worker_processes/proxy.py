@@ -1,7 +1,5 @@
 """A database proxy that can silently drop traffic, or answer a query with an error and hang up."""
 
-from __future__ import annotations
-
 import select
 import socket
 import threading

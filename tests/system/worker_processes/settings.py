@@ -1,7 +1,5 @@
 """Settings for worker processes. The lease is short, so that recovery is quick."""
 
-from __future__ import annotations
-
 import os
 
 from tests.settings import *  # noqa: F403 (settings are read by name)

@@ -1,7 +1,5 @@
 """An agent continues on another worker after SIGKILL during a tool call."""
 
-from __future__ import annotations
-
 import pytest
 
 pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")

@@ -1,7 +1,5 @@
 """Random programs of plain asyncio take the same path after their worker is killed at any moment."""
 
-from __future__ import annotations
-
 import json
 import time
 from itertools import dropwhile

@@ -1,7 +1,5 @@
 """A bulk cancel in the admin, beside a worker that is claiming the same runs."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import connection
 

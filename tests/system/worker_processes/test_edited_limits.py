@@ -1,7 +1,5 @@
 """An edited limit applies to a worker's next claim, and doesn't interrupt running work."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """Workers finish all runs even if they may open fewer connections than they have slots."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import urlsplit, urlunsplit
 from uuid import uuid4
@@ -196,7 +194,6 @@ def test_a_run_that_opens_too_many_connections_fails_without_affecting_the_next_
 
 @pytest.mark.parametrize("url", [50], indirect=True)
 def test_a_run_does_not_wait_for_a_connection_that_it_holds_itself(start, url, tmp_path, settings):
-    pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from tests.testapp.isolated_jobs import count_loops
 

@@ -1,7 +1,5 @@
 """Deploys that stop workers gracefully repeat no step, however long the workflows are."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status

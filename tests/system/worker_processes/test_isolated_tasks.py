@@ -1,7 +1,5 @@
 """Isolated tasks in a real worker. Each test covers many tasks, because a fork server is slow to start."""
 
-from __future__ import annotations
-
 import os
 import signal
 
@@ -13,8 +11,6 @@ from django_durable import retrieve
 from tests.support.child_processes import is_running
 from tests.support.waiting import until
 from tests.testapp.models import Customer, Ledger, Probe
-
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 
 
 @pytest.fixture

@@ -1,7 +1,5 @@
 """After SIGKILL, no run is lost, no recorded step is repeated and atomic steps commit once."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status

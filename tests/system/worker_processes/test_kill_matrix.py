@@ -1,7 +1,5 @@
 """Each kind of durable call takes effect once, even if the worker is killed at that call."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from django_durable import Status, retrieve

@@ -1,7 +1,5 @@
 """Runs survive a worker that freezes or loses its database connections."""
 
-from __future__ import annotations
-
 import signal
 from functools import partial
 

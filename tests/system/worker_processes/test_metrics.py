@@ -1,7 +1,5 @@
 """A worker serves Prometheus metrics on its metrics port."""
 
-from __future__ import annotations
-
 import socket
 from typing import Any
 from urllib.error import URLError

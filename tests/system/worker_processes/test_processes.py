@@ -1,7 +1,5 @@
 """`run_queues --processes` starts, replaces and stops its child processes."""
 
-from __future__ import annotations
-
 import os
 import signal
 import time

@@ -1,7 +1,5 @@
 """Real crashes lead to early quarantine. Shutdowns and outages don't."""
 
-from __future__ import annotations
-
 import signal
 
 import pytest

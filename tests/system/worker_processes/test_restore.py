@@ -1,7 +1,5 @@
 """A copy of the database on a new server takes over the unfinished work, after `migrate` alone."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

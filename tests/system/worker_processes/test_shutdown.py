@@ -1,7 +1,5 @@
 """A worker that shuts down finishes or releases its runs, and fails none of them."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """Workers wait for a read-only database, such as a standby, to accept writes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """The health check reports work that is held up inside a live worker."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import health

@@ -1,7 +1,5 @@
 """What becomes of a Django task when its worker is killed or stopped."""
 
-from __future__ import annotations
-
 import signal
 from typing import Any
 
@@ -15,8 +13,6 @@ from django_durable.models import WorkflowStatus
 from tests.support.waiting import until
 from tests.support.workers import hits, open_gate
 from tests.testapp.models import Probe
-
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 
 
 def test_the_task_of_a_killed_worker_starts_again_at_its_first_line(start: Any, settings: Any) -> None:

@@ -3,8 +3,6 @@
 Comparing with the jobs' own clocks, rather than with their sleeps, keeps the tests valid on a busy machine.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from contextlib import closing
@@ -26,7 +24,6 @@ from tests.support.waiting import until
 from tests.support.workers import open_gate
 from tests.testapp.models import Customer, Probe
 
-pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 PAUSE = 2  # seconds of each sleep and delay

@@ -1,7 +1,5 @@
 """Runs of a workflow that a worker doesn't know don't block the rest of the queue."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import workflow

@@ -1,7 +1,5 @@
 """Workers cope with an unreachable database and with connections that stop responding."""
 
-from __future__ import annotations
-
 import signal
 import time
 from collections.abc import Iterator

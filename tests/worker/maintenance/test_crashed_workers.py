@@ -1,7 +1,5 @@
 """Recovery returns a dead worker's runs to their original positions in the queue."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from uuid import uuid4
 

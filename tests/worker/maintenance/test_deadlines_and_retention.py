@@ -1,7 +1,5 @@
 """Maintenance ends overdue runs and deletes old ones, and leaves all others alone."""
 
-from __future__ import annotations
-
 from collections import Counter
 from datetime import timedelta
 

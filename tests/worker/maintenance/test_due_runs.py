@@ -1,7 +1,5 @@
 """Delayed and sleeping runs join the queue when they are due, earliest first."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Work resumes after the database's clock was set back, or after the worker's machine has slept."""
 
-from __future__ import annotations
-
 import threading
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """The option `keep`, which gives the successful runs of one workflow or task their own retention period."""
 
-from __future__ import annotations
-
 import time
 from datetime import timedelta
 from io import StringIO

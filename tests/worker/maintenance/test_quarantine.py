@@ -1,7 +1,5 @@
 """A run that keeps killing its worker is named as a suspect, and is quarantined early."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from io import StringIO
 

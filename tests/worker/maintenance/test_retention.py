@@ -1,7 +1,5 @@
 """Workers delete finished runs according to `DURABLE["RETENTION"]`."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from io import StringIO
 

@@ -1,7 +1,5 @@
 """Child runs are kept for as long as their parent may need them."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

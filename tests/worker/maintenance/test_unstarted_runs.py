@@ -1,7 +1,5 @@
 """A claimed run that never started gets its timeout and app version reset."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

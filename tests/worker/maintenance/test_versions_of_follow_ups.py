@@ -1,7 +1,5 @@
 """Undos and failure handlers use their run's app version, or the latest if that has no worker."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

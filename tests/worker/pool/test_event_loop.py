@@ -1,7 +1,5 @@
 """Async runs of a worker: tasks on one event loop, whose blocking calls share a few threads."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import threading

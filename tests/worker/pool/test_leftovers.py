@@ -1,7 +1,5 @@
 """A worker keeps working whatever a run does to its thread or to the event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time

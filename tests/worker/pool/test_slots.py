@@ -1,7 +1,5 @@
 """Slots limit how many runs execute at once, and clean up their threads after each run."""
 
-from __future__ import annotations
-
 import os
 import threading
 import time

@@ -1,7 +1,5 @@
 """A failing background service logs its error once and keeps retrying."""
 
-from __future__ import annotations
-
 import logging
 import math
 import threading

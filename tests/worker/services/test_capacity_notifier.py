@@ -1,7 +1,5 @@
 """A worker that frees capacity under a limit notifies the others."""
 
-from __future__ import annotations
-
 import psycopg
 import pytest
 from django.db import connection

@@ -1,7 +1,5 @@
 """Registering, renewing and losing a worker's lease."""
 
-from __future__ import annotations
-
 import logging
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """The listener receives notifications, and detects when they aren't being delivered."""
 
-from __future__ import annotations
-
 import logging
 import threading
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """When a worker looks for delayed and woken runs that are due."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

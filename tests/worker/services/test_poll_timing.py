@@ -1,7 +1,5 @@
 """How quickly workers pick up runs and how often they poll, measured on a clock that stands still."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

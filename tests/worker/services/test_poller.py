@@ -1,7 +1,5 @@
 """When the poller polls, and which runs it claims."""
 
-from __future__ import annotations
-
 import logging
 import math
 from datetime import timedelta

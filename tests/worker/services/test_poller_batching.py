@@ -1,7 +1,5 @@
 """A busy worker batches the outcomes of finished runs with its next claim."""
 
-from __future__ import annotations
-
 import math
 
 import pytest

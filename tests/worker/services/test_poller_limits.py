@@ -1,7 +1,5 @@
 """The poller logs why a queue is blocked by a limit, and polls again when there is capacity."""
 
-from __future__ import annotations
-
 import logging
 import time
 from datetime import timedelta

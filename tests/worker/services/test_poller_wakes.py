@@ -1,7 +1,5 @@
 """Woken runs are claimed first, and those blocked by a limit cause no extra polls."""
 
-from __future__ import annotations
-
 import time
 from datetime import timedelta
 

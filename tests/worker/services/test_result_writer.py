@@ -1,7 +1,5 @@
 """The writer commits many runs' results together, and checks each run's claim separately."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor

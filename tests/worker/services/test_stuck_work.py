@@ -1,7 +1,5 @@
 """A worker reports stuck runs and queues that no worker serves."""
 
-from __future__ import annotations
-
 import logging
 
 import pytest

@@ -1,7 +1,5 @@
 """Workers take turns to look for work, so that a job costs the same in a large fleet, and starts as soon."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from datetime import UTC, datetime, timedelta

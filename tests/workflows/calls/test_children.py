@@ -1,7 +1,5 @@
 """Starting child workflows and waiting for their results."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import UTC, datetime, timedelta
 
@@ -419,14 +417,14 @@ def test_a_parent_can_catch_its_childs_failure_whatever_the_exception_type(drain
     def parent():
         try:
             blocking()
-        except (type(error), StepFailed, WorkflowFailed):
+        except type(error), StepFailed, WorkflowFailed:
             return "seen"
 
     @workflow(name="aparent")
     async def aparent():
         try:
             await awaiting()
-        except (type(error), RuntimeError, StepFailed, WorkflowFailed):  # no coroutine raises StopIteration
+        except type(error), RuntimeError, StepFailed, WorkflowFailed:  # no coroutine raises StopIteration
             return "seen"
 
     run = (aparent if is_async else parent).enqueue()

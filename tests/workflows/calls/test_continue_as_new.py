@@ -1,7 +1,5 @@
 """Long-lived runs can continue as new, and handle each message at a constant cost."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

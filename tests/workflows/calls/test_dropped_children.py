@@ -1,7 +1,5 @@
 """When a retry or rewind drops a call, its child keeps running and the new call starts another."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, gather, recv, send, step, workflow

@@ -1,7 +1,5 @@
 """get_event() inside the transaction that enqueued the run."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import get_event, set_event, workflow

@@ -1,7 +1,5 @@
 """A wait that can never succeed ends at once, and does the same on replay."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

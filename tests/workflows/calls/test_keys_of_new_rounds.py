@@ -1,7 +1,5 @@
 """continue_as_new() fills in the decorator's keys again, but never fails because of them."""
 
-from __future__ import annotations
-
 from io import StringIO
 
 import pytest

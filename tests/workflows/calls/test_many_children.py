@@ -1,7 +1,5 @@
 """Every way to wait for many children gives the same results, with few queries."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 

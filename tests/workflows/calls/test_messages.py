@@ -1,7 +1,5 @@
 """send() says whether the run could still receive the message."""
 
-from __future__ import annotations
-
 import pytest
 from asgiref.sync import async_to_sync
 

@@ -1,7 +1,5 @@
 """Patches, debouncing, and the context that a run inherits from its caller."""
 
-from __future__ import annotations
-
 from datetime import UTC, timedelta, tzinfo
 from datetime import timezone as fixed
 from uuid import uuid4

@@ -1,7 +1,5 @@
 """progress() and cancelled() under drain(). `tests/worker/test_progress.py` tests them in workers."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import transaction
 

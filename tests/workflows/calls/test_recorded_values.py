@@ -1,7 +1,5 @@
 """now(), uuid4() and random() return the same values in a replay."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from uuid import UUID
 

@@ -1,7 +1,5 @@
 """`result()` returns a run's value, raises its error, or explains why there is no result."""
 
-from __future__ import annotations
-
 import threading
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal

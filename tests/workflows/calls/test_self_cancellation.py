@@ -1,7 +1,5 @@
 """A workflow that cancels itself together with other runs cancels the others first."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, control, recv, workflow, workflow_id

@@ -1,7 +1,5 @@
 """sleep() waits until a datetime."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from zoneinfo import ZoneInfo
 

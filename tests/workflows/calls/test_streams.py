@@ -1,7 +1,5 @@
 """Streams: ordered, append-only, readable while they grow."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 import pytest

@@ -1,7 +1,5 @@
 """A worker with old code leaves runs that have recorded a new patch() to newer workers."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow

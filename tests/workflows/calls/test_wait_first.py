@@ -1,7 +1,5 @@
 """wait_first() with topics and a timeout."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

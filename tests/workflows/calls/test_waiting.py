@@ -1,7 +1,5 @@
 """A workflow that sleeps or waits is suspended, and resumes when its wait is over."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from datetime import timedelta
 

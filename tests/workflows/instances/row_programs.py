@@ -5,8 +5,6 @@ and "b", and the owners "p" and "q", which it can query as `accounts` and `owner
 instances `x` and `y`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import combinations

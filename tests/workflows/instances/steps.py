@@ -1,7 +1,5 @@
 """Steps that read and change rows in the way that a test tells them to."""
 
-from __future__ import annotations
-
 import copy
 import pickle
 from uuid import uuid4

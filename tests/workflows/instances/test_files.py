@@ -1,7 +1,5 @@
 """Each attempt of a step gets the stored files of its instances unopened."""
 
-from __future__ import annotations
-
 import pytest
 from django.core.files import File
 from django.core.files.base import ContentFile

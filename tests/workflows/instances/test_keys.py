@@ -1,7 +1,5 @@
 """Reading a primary key sends no query, but the row is loaded before a write that might change it."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

@@ -1,7 +1,5 @@
 """The function of a run that began before 0.12.0 may use its instances, and the run never loses a write."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 

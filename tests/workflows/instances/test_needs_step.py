@@ -1,7 +1,5 @@
 """A workflow function has only the keys of its model instances."""
 
-from __future__ import annotations
-
 import copy
 import logging
 import pickle

@@ -4,8 +4,6 @@ Each random program of `row_programs.py` is executed in several versions, each w
 oracle is the version that passes ids, and loads the rows at the start of each attempt.
 """
 
-from __future__ import annotations
-
 import logging
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """An isolated step runs in a separate process, which is stopped at its time and memory limits."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import mmap

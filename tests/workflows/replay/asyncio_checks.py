@@ -3,8 +3,6 @@
 An execution's trace is what its tasks have called and seen, all in one order.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import dropwhile, takewhile
 

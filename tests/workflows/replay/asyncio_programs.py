@@ -3,8 +3,6 @@
 `tests/testapp/asyncio_workflows.py` executes a program, with one method for each kind of node.
 """
 
-from __future__ import annotations
-
 from itertools import count
 from random import Random
 from typing import NamedTuple

@@ -14,8 +14,6 @@ environment variables:
     SHRINK_SECONDS=60        the seconds to spend on shrinking each kind of fault, 20 by default
 """
 
-from __future__ import annotations
-
 import os
 import re
 import time

@@ -4,8 +4,6 @@ The edits change the source text, so a renamed function really no longer exists.
 an effect or a result, and stays the same when its function is renamed.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 from textwrap import indent

@@ -1,7 +1,5 @@
 """Deploys versions of the shop in `everyday_edits.py`, and parks its orders at each kind of point."""
 
-from __future__ import annotations
-
 import sys
 from collections import defaultdict
 from contextlib import contextmanager

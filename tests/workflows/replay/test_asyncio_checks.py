@@ -1,7 +1,5 @@
 """The checks of the random asyncio programs find the faults that they are for, and no others."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.shrinking import Shrinker, walk

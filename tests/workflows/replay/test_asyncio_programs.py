@@ -1,7 +1,5 @@
 """Random programs of plain asyncio take the same path in each replay. See `asyncio_trials.py` for options."""
 
-from __future__ import annotations
-
 import logging
 import time
 from functools import partial

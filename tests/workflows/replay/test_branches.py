@@ -1,7 +1,5 @@
 """A replay gives each branch of an async workflow its own results."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 from datetime import timedelta

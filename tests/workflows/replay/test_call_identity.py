@@ -1,7 +1,5 @@
 """Idempotency keys change when a run restarts, and a patch doesn't affect a step that is being retried."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

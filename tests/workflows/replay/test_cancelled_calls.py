@@ -1,7 +1,5 @@
 """A durable call that an async workflow cancelled is cancelled again on replay."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import asynccontextmanager
 from threading import Event

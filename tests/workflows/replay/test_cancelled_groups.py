@@ -1,7 +1,5 @@
 """A sync step keeps its result if it is a TaskGroup's task by itself, and only the group cancels it."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from contextlib import asynccontextmanager, suppress

@@ -1,7 +1,5 @@
 """A replay notices if a call's arguments have changed, and lets correct workflows pass."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """A run stops with a clear error when its code no longer matches its history."""
 
-from __future__ import annotations
-
 import pytest
 from django.db import IntegrityError, transaction
 

@@ -1,7 +1,5 @@
 """A deploy renames, adds or moves something that a waiting run has enqueued."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

@@ -1,7 +1,5 @@
 """If new code starts different asyncio tasks, a replay finds their checkpoints or reports a mismatch."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import timedelta
 

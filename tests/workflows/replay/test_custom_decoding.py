@@ -1,7 +1,5 @@
 """A replay decodes values outside the event loop, because a custom serializer may run queries."""
 
-from __future__ import annotations
-
 import json
 from types import SimpleNamespace
 

@@ -15,8 +15,6 @@ An order has ended correctly if it and all the runs that it enqueued have succee
 * Each enqueue returned the run that did its work, and not that of another enqueue.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """A replay makes the recorded calls with the recorded arguments, or its run stops."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """A retry doesn't repeat the items that a loop has finished after one of them had failed."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, step, workflow

@@ -1,7 +1,5 @@
 """A worker reads the current history at each wake, and an async workflow replays it on its loop."""
 
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import pytest

@@ -1,7 +1,5 @@
 """A call that has committed is never cancelled. Its task gets the cancellation at its next await."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 

@@ -1,7 +1,5 @@
 """The branches of an async workflow acquire a lock in the same order on replay."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import timedelta
 

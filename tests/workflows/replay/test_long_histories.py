@@ -1,7 +1,5 @@
 """A run that repeatedly replays a long history logs a warning that suggests continue_as_new()."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import arecv, recv, send, step, workflow

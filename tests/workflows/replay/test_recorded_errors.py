@@ -1,7 +1,5 @@
 """A step returns the same value or raises the same error on every replay."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import socket

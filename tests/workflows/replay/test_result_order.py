@@ -1,7 +1,5 @@
 """A replay delivers results to concurrent branches in their original order."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import threading

@@ -1,7 +1,5 @@
 """The asyncio timers of a workflow function fire in their place in a replay, and survive a suspension."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import sys
@@ -514,7 +512,6 @@ async def nap():
 
 
 def test_a_django_task_records_no_timers(settings, monkeypatch):
-    pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from django_durable.tasks import task
 

@@ -1,7 +1,5 @@
 """If several waits are over when a run wakes, they return in the order in which they ended."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

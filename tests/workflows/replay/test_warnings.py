@@ -1,7 +1,5 @@
 """A warning is logged if a replay skips an undone step."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import step, workflow

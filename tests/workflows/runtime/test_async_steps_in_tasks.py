@@ -1,7 +1,5 @@
 """The refusal of an async step in a sync task shows a repair that executes the step."""
 
-from __future__ import annotations
-
 import pytest
 from django.test import override_settings
 

@@ -1,7 +1,5 @@
 """Under async_to_sync(), durable calls are rejected if their order is unpredictable."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

@@ -1,7 +1,5 @@
 """Executing and replaying async workflows and steps."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import UTC, datetime, timedelta
 

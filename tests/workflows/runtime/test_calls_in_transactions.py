@@ -1,7 +1,5 @@
 """A durable call inside a workflow's own atomic() block is rejected and has no effect."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import Any

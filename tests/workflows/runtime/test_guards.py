@@ -1,7 +1,5 @@
 """Code that won't survive a replay gets a warning that names its run and its line."""
 
-from __future__ import annotations
-
 import asyncio
 import linecache
 import re

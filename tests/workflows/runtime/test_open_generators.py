@@ -1,7 +1,5 @@
 """A workflow's unfinished generators are closed within its run, so no cleanup step goes unrecorded."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """A workflow function that uses the database or forgets to await is stopped in its first execution."""
 
-from __future__ import annotations
-
 import asyncio
 import linecache
 import re

@@ -1,7 +1,5 @@
 """Calls made by a signal receiver aren't recorded in the workflow that caused the signal."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

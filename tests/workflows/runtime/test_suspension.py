@@ -1,7 +1,5 @@
 """An async workflow is suspended once all its tasks wait, whatever its main task awaits."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

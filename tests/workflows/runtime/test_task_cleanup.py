@@ -1,7 +1,5 @@
 """A workflow's open asyncio tasks end with its execution, without spurious errors in the log."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import logging

@@ -1,7 +1,5 @@
 """An asyncio task with an explicit context gets its own results on replay."""
 
-from __future__ import annotations
-
 import asyncio
 from contextvars import ContextVar, copy_context
 

@@ -1,7 +1,5 @@
 """With a custom asyncio task factory, durable calls are either tracked or clearly rejected."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An execution that has lost its run can't write, and stops at its next durable call."""
 
-from __future__ import annotations
-
 from contextvars import Context
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """An atomic step's writes and its checkpoint commit in the same transaction."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import psycopg

@@ -1,7 +1,5 @@
 """A step never exceeds its maximum attempts, even across crashes and lost connections."""
 
-from __future__ import annotations
-
 import json
 import logging
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """in_batches() goes through each row once, whatever happens to its run."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 import uuid

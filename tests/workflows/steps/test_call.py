@@ -1,7 +1,5 @@
 """A recorded step isn't executed again. Its result or error is replayed."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import UTC, datetime
 from decimal import Decimal

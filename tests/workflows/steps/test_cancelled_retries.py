@@ -1,7 +1,5 @@
 """A step isn't retried after its run is cancelled or times out."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import Status, step, workflow

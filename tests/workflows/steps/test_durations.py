@@ -1,7 +1,5 @@
 """The recorded duration of a step includes only the time spent in its attempts."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 from django_durable import step, workflow

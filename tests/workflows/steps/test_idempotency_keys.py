@@ -1,7 +1,5 @@
 """A step that has begun with a generated idempotency key keeps it, or its run stops."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from contextlib import suppress

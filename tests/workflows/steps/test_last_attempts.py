@@ -1,7 +1,5 @@
 """What a workflow gets from a step's last attempt, and how a step honours Retry."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

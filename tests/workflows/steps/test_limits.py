@@ -1,7 +1,5 @@
 """A step with a limit key waits for the key's rate or hold, in order and without using an attempt."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from datetime import UTC, datetime, timedelta

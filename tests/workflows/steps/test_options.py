@@ -1,7 +1,5 @@
 """A step's `using()`, which changes its limits for one call."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

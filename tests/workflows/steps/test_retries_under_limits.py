@@ -1,7 +1,5 @@
 """Each further attempt of a step takes a start from the rate limits of its run."""
 
-from __future__ import annotations
-
 import asyncio
 from itertools import pairwise
 

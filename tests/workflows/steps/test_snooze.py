@@ -1,7 +1,5 @@
 """A step that raises Snooze is called again after the delay, without using an attempt."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

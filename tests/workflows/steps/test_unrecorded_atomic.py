@@ -1,7 +1,5 @@
 """An atomic step runs in a transaction even where its result isn't recorded."""
 
-from __future__ import annotations
-
 import pytest
 
 from django_durable import step, workflow

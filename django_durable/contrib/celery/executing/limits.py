@@ -1,7 +1,5 @@
 """Finds the time limits and the rate limit that Celery would apply to a task."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from functools import lru_cache

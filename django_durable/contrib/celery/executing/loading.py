@@ -1,7 +1,5 @@
 """Imports the project's tasks, as a Celery worker does when it starts."""
 
-from __future__ import annotations
-
 from typing import Any
 from weakref import ReferenceType
 

@@ -8,8 +8,6 @@ is recorded first, and a row in `Result` marks the failure as unreported until C
 the errbacks. If that row remains when the run ends, `runs.report_ending` reports the failure.
 """
 
-from __future__ import annotations
-
 import logging
 import time
 from collections.abc import Callable

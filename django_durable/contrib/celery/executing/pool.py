@@ -1,7 +1,5 @@
 """Reads Celery's settings for its prefork pool, and decides where an attempt of a task is executed."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

@@ -4,8 +4,6 @@ Unless a task has `acks_late`, Celery acknowledges its message just before its c
 `at_most_once` is written at that moment. So a task that a worker has only claimed is never lost.
 """
 
-from __future__ import annotations
-
 import json
 from functools import partial
 from secrets import token_hex

@@ -3,8 +3,6 @@
 Duplicates can't be detected by their task ids, because Celery generates new ids each time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Revokes Celery tasks. Revoked ids are stored, because a later task of a chain has no run to cancel yet."""
 
-from __future__ import annotations
-
 import logging
 from contextlib import suppress
 

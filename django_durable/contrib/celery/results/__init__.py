@@ -3,8 +3,6 @@
 CELERY_RESULT_BACKEND names this package. The `celery` command imports it without setting up Django.
 """
 
-from __future__ import annotations
-
 from django_durable.contrib.celery.project import set_up_django
 
 set_up_django()

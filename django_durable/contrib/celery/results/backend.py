@@ -1,7 +1,5 @@
 """Celery's result backend, in the project's database."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext

@@ -4,12 +4,10 @@ A deadlock is possible if the caller enqueued the task in a transaction that is 
 occupies the worker slot that the task needs.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from celery import exceptions
 from celery.local import Proxy
@@ -20,8 +18,6 @@ from django_durable import control
 from django_durable.contrib import integration
 from django_durable.contrib.celery.models import has_atomic_block
 from django_durable.models import WorkflowStatus
-
-T = TypeVar("T")
 
 # Code that was written for Redis expects a result at once. The pause between two reads is therefore a share
 # of the time that has passed, between these numbers of seconds.
@@ -110,7 +106,7 @@ class ResultWait:
         seconds = min(max(waited * PAUSE_SHARE, SHORTEST_PAUSE), LONGEST_PAUSE)
         time.sleep(min(seconds + self._blocked_runs / CONNECTIONS_PER_SECOND, self.seconds_left))
 
-    def iterate(self, results: Iterable[T]) -> Iterator[T]:
+    def iterate[T](self, results: Iterable[T]) -> Iterator[T]:
         """Yield the results of a Celery group as they arrive.
 
         If the calling task released its worker slot while waiting, reclaim it before each yield.

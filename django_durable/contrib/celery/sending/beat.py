@@ -3,8 +3,6 @@
 When a schedule fires, it sends the entry's task through Celery, so task routes apply as usual.
 """
 
-from __future__ import annotations
-
 import logging
 from concurrent.futures import Future
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """The kombu channel of the PostgreSQL transport. It receives messages once they are routed and serialized."""
 
-from __future__ import annotations
-
 import logging
 import operator
 from collections import deque

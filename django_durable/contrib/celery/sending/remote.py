@@ -1,7 +1,5 @@
 """Answers Celery's remote commands from the database, on behalf of the live workers."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Callable, Iterator

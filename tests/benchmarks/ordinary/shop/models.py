@@ -1,7 +1,5 @@
 """The rows that the jobs save, and those that stand for the jobs of the plain loop."""
 
-from __future__ import annotations
-
 from django.db import models
 
 

@@ -1,7 +1,5 @@
 """The jobs, declared for the current side. `enqueue(order_id=...)` and `enqueue_computation()` send them."""
 
-from __future__ import annotations
-
 import time
 
 from django.conf import settings

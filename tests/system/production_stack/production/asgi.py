@@ -1,7 +1,5 @@
 """Each ASGI server also runs a worker."""
 
-from __future__ import annotations
-
 from django.core.asgi import get_asgi_application
 
 application = get_asgi_application()

@@ -4,8 +4,6 @@ django-tenants needs PgBouncer's session mode for queries outside a transaction.
 gunicorn, whose views use shared tables, and the worker of the queue `ledger`, whose steps are all atomic.
 """
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from itertools import cycle

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from django.db import transaction
 from django.http import JsonResponse
 from django.urls import path

@@ -1,7 +1,5 @@
 """`run_queues` with its metrics on loopback. The option `--metrics-port` would listen on all addresses."""
 
-from __future__ import annotations
-
 import sys
 
 import django

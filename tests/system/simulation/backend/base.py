@@ -1,7 +1,5 @@
 """Connects through the simulated network while a seed runs, and directly otherwise."""
 
-from __future__ import annotations
-
 from django.db.backends.postgresql import base
 from psycopg import IsolationLevel
 

@@ -1,7 +1,5 @@
 """The base class for the features that a simulation can include."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any
 

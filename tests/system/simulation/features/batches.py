@@ -3,8 +3,6 @@
 An atomic step changes each row once, in order, up to the highest key at the start. The history doesn't grow.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A deploy of code that doesn't fit a run in progress, and its rollback."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

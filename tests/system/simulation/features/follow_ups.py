@@ -7,8 +7,6 @@ its undo has ended.
 continues on top of an undone step.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter, defaultdict
 from collections.abc import Iterator

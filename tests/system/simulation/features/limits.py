@@ -6,8 +6,6 @@
 long wait frees the slot.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from string import digits

@@ -1,7 +1,5 @@
 """Workers that listen for notifications, some or all of which get lost."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import psycopg

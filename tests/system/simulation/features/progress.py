@@ -1,7 +1,5 @@
 """A run that is cancelled while its body reports progress."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from django_durable import control

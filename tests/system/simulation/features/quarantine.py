@@ -4,8 +4,6 @@ A run is quarantined after exactly as many crashes as the setting allows. Retrie
 beside it are spared.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field

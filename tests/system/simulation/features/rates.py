@@ -3,8 +3,6 @@
 No window has more starts than the rate of the queue, partition or limit key allows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import timedelta

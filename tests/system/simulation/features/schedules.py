@@ -3,8 +3,6 @@
 An occurrence gets one run at most, never early or for a pause. With `catch_up="all"`, none is skipped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Only a task's own errors use its attempts. A workflow enqueues its task once, an
 `task_finished` is sent at most once for each end.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -14,11 +12,11 @@ from typing import Any
 from asgiref.sync import sync_to_async
 from django.db import connection, transaction
 from django.dispatch import receiver
+from django.tasks.signals import task_finished
 
 import django_durable as durable
 from django_durable.core.states import FINAL
 from django_durable.tasks import task
-from django_durable.tasks.contract import task_finished
 from tests.system.simulation import programs
 from tests.system.simulation.features.base import Family
 from tests.system.simulation.model import Run, State

@@ -1,7 +1,5 @@
 """A transaction of the application that locks a run, and stays open until another run has finished."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from django.db import transaction

@@ -6,8 +6,6 @@
 blocked key doesn't hold up others.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import nullcontext

@@ -3,8 +3,6 @@
 A step returns its label and a random number, so each value tells which call of the step made it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import secrets

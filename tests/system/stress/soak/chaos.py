@@ -1,7 +1,5 @@
 """Disrupts workers and server in an order that the seed chooses."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable

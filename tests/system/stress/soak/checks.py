@@ -1,7 +1,5 @@
 """Compares the evidence of a soak run with the guarantees."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any, NamedTuple
 

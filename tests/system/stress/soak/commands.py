@@ -3,8 +3,6 @@
 Each scenario is a generator that yields whenever it waits, so that one thread can follow many of them.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections import Counter

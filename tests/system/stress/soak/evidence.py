@@ -1,7 +1,5 @@
 """The data that a soak run collects for its checks. Times are Unix seconds on a shared clock."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections import Counter, defaultdict
@@ -127,7 +125,7 @@ class LeaseWatch:
         try:
             if Executor.objects.alive().exists():
                 self.seconds.update(unleased.values_list("id", "claim_token"))
-        except (InterfaceError, OperationalError):
+        except InterfaceError, OperationalError:
             connection.close()
 
 

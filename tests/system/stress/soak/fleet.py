@@ -1,7 +1,5 @@
 """The `run_queues` processes of a soak run."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Replays the log of status changes against each limit of a soak run."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict, deque
 from collections.abc import Iterator
 from itertools import zip_longest

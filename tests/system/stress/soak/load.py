@@ -1,7 +1,5 @@
 """Enqueues the planned runs and sends their messages, as an application that tries again would."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable
@@ -54,7 +52,7 @@ def until_confirmed(action: Callable[..., Any], *args: object) -> Any:
     while True:
         try:
             return action(*args)
-        except (InterfaceError, OperationalError):
+        except InterfaceError, OperationalError:
             connection.close()
             time.sleep(0.2)
 

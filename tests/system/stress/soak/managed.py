@@ -1,7 +1,5 @@
 """The workflows that the operator of a soak run manages. Each atomic step adds a row to the ledger."""
 
-from __future__ import annotations
-
 import secrets
 import time
 

@@ -1,7 +1,5 @@
 """The limits of a soak run, and the runs that its seed chooses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 from typing import Any, NamedTuple

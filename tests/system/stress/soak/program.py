@@ -6,8 +6,6 @@ The seed fixes the runs and the order and length of the disruptions, but not wha
 After a fault the logs and a dump of the database are kept.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import shutil

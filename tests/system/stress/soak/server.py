@@ -1,7 +1,5 @@
 """The PostgreSQL of one soak run, and the ways to disrupt it."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """Settings for a soak run and its workers."""
 
-from __future__ import annotations
-
 from tests.settings import *  # noqa: F403 (settings are read by name)
 from tests.system.stress.soak import bodies as bodies  # declared by being imported
 from tests.system.stress.soak import managed as managed

@@ -1,7 +1,5 @@
 """The plain tasks of a soak run. Each exists with and without `at_most_once`, and first notes its start."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import time

@@ -1,7 +1,5 @@
 """Compares the starts that plain tasks have noted with the guarantees."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from dataclasses import dataclass
 from typing import NamedTuple

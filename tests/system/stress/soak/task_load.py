@@ -1,7 +1,5 @@
 """Enqueues the planned tasks."""
 
-from __future__ import annotations
-
 import threading
 import time
 from functools import partial

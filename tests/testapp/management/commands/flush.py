@@ -4,8 +4,6 @@ TRUNCATE creates a new file for each table and index, which takes longer than mo
 emptied with DELETE. Larger ones are truncated, to keep dead rows from piling up.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from django.core.management.commands import flush

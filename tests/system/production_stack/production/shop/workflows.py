@@ -1,7 +1,5 @@
 """The workload. Each workflow of an order returns the schemas that its steps saw."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import time

@@ -1,7 +1,5 @@
 """Creates the tables and the orders, enqueues a job for each order, and prints the enqueues per second."""
 
-from __future__ import annotations
-
 import time
 
 from django.conf import settings

@@ -1,7 +1,5 @@
 """Runs the jobs without a queue."""
 
-from __future__ import annotations
-
 from django.core.management import BaseCommand
 
 from tests.benchmarks.ordinary.shop.models import Ticket
