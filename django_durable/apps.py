@@ -1,4 +1,8 @@
-"""The app configuration, which connects the parts of the package when Django starts."""
+"""The app configuration, which connects the parts of the package when Django starts.
+
+Django reads every name of this module before it loads the models, which would resolve a lazy import. So the
+modules that need the models are imported inside the functions.
+"""
 
 from functools import partial
 from typing import Any

@@ -110,7 +110,7 @@ def test_a_missing_psycopg_3_is_an_error(monkeypatch):
     assert "pip install" in message.hint
 
 
-@pytest.mark.parametrize(("version", "is_enough"), [("3.1.18", False), ("3.2", True), ("4.0.0.dev1", True)])
+@pytest.mark.parametrize(("version", "is_enough"), [("3.2.13", False), ("3.3", True), ("4.0.0.dev1", True)])
 def test_an_outdated_psycopg_is_an_error(monkeypatch, version, is_enough):
     monkeypatch.setattr("psycopg.__version__", version)
     assert ids() == ([] if is_enough else ["durable.E002"])
@@ -165,13 +165,13 @@ class TestServerVersion:
         assert self.told(["default"]) == []
 
     def test_a_server_that_is_too_old_is_an_error(self, monkeypatch):
-        monkeypatch.setattr(connections["default"], "pg_version", 130_012)
+        monkeypatch.setattr(connections["default"], "pg_version", 140_012)
         (message,) = self.told(["default"])
         assert message.id == "durable.E005"
-        assert "version 13" in message.msg
+        assert "version 14" in message.msg
 
     def test_the_server_version_is_not_checked_unless_the_check_is_given_that_database(self, monkeypatch):
-        monkeypatch.setattr(connections["default"], "pg_version", 130_012)
+        monkeypatch.setattr(connections["default"], "pg_version", 140_012)
         assert self.told([]) == []
 
     def told(self, databases):

@@ -73,7 +73,7 @@ class LogProbe:
 def print_failure(message: str) -> None:
     """Print the exception that a handler has raised for this message. Logging it would raise again.
 
-    For example, Django 6.1's mail handler raises if the mail server is down.
+    For example, Django's mail handler raises if the mail server is down.
     """
     with suppress(OSError, ValueError):  # Nothing is left to report to if this stream is broken or closed.
         print(f"A log handler failed for: {message}", file=sys.stderr)

@@ -45,8 +45,8 @@ from django_durable.runs.text_search import may_mention
 
 ERASE_WORKFLOW = "django_durable.erase"
 COPIES = (RESULT, GET_EVENT)  # the calls whose checkpoints hold a value of another run
-# With these values of on_delete, a row can't outlive the one that it refers to. DB_CASCADE needs Django 6.1.
-DEPENDENT = (CASCADE, PROTECT, RESTRICT, getattr(models, "DB_CASCADE", CASCADE))
+# With these values of on_delete, a row can't outlive the one that it refers to.
+DEPENDENT = (CASCADE, PROTECT, RESTRICT, models.DB_CASCADE)
 PLAIN_KEYS = (models.IntegerField, models.CharField, models.TextField, models.UUIDField)
 SCALAR = re.compile(r'"((?:[^"\\]|\\.)*+)"|(-?\d[\d.]*)')  # a string or a number in JSON
 

@@ -3,7 +3,6 @@
 import logging
 import pkgutil
 import sys
-from contextlib import suppress
 from importlib import import_module
 
 from django.apps import apps
@@ -27,8 +26,7 @@ def load_package() -> None:
     """Read the package's SQL and modules, except for the optional parts that the project hasn't imported."""
     discovery.import_all()
     if uses_tasks():
-        with suppress(ImportError):  # TASKS may be for an older django-tasks, or for something else.
-            import_module("django_durable.tasks")
+        import_module("django_durable.tasks")
     _import_with_submodules("django_durable")
     sql.load_all()
     if logging.getLogger("django_durable").disabled:  # A second django.setup() has applied LOGGING again.

@@ -4,7 +4,6 @@ from pathlib import Path
 
 import environ
 
-from example_project import mail
 from example_project.database import database
 
 env = environ.Env()
@@ -103,7 +102,12 @@ SHOP_MODEL = env.str("SHOP_MODEL", "")
 # How long the fake payment provider takes to answer.
 SHOP_GATEWAY_SECONDS = env.float("SHOP_GATEWAY_SECONDS", 0.8)
 
-globals().update(mail.to_files(SHOP_LETTERS))
+MAILERS = {
+    "default": {
+        "BACKEND": "django.core.mail.backends.filebased.EmailBackend",
+        "OPTIONS": {"file_path": SHOP_LETTERS},
+    }
+}
 DEFAULT_FROM_EMAIL = "Windsock <orders@windsock.example>"
 
 LANGUAGE_CODE = "en"

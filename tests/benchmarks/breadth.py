@@ -16,7 +16,6 @@ from pathlib import Path
 from statistics import median
 from typing import NamedTuple
 
-import django
 from django.db import connection
 
 from tests.benchmarks.crew import ROOT, log_file
@@ -95,8 +94,8 @@ class Side(NamedTuple):
 
 
 def run(quick: bool, only: Sequence[str], rounds: int, scale: float, against: Sequence[str]) -> Report:
-    if django.VERSION < (6, 0) or find_spec("django_tasks_db") is None:
-        raise SystemExit("This benchmark needs Django 6.0 or later, and the extra `peers`.")
+    if find_spec("django_tasks_db") is None:
+        raise SystemExit("This benchmark needs the extra `peers`.")
     if unknown := set(only) - set(FEATURES):
         raise SystemExit(f"There is no feature {min(unknown)!r}. Choose from {', '.join(FEATURES)}.")
     report = Report("breadth")

@@ -34,8 +34,6 @@ QUEUES = {
 
 @pytest.fixture
 def claimer(monkeypatch, settings):
-    if connection.pg_version < 150000:
-        pytest.skip("needs PostgreSQL 15 to report its statistics at once")
     monkeypatch.setattr("django_durable.claims.numbers.POLL_INTERVAL", 0.0)
     settings.DURABLE = {"CURSORS": "always"}
     return Claimer(ME, "default")

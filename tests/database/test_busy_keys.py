@@ -94,8 +94,6 @@ def count_entries_after_many_uses(use, index):
         fetch_value("SELECT pg_stat_force_next_flush()")
         return fetch_value("SELECT idx_tup_read FROM pg_stat_user_indexes WHERE indexrelname = %s", [index])
 
-    if connection.pg_version < 150000:
-        pytest.skip("This version of PostgreSQL can't be made to report its statistics.")
     with closing(connection.copy()) as pin:
         hold_snapshot(pin)
         for _ in range(USES):

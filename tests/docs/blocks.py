@@ -10,8 +10,8 @@ FENCED = re.compile(r"^ *(`{3,}|~{3,})([^\n]*)\n(.*?)^ *\1$", re.MULTILINE | re.
 NOT_RUN = {
     "python3 -m venv .venv": "only prepares for pip",
     ". .venv/bin/activate": "only prepares for pip",
-    "pip install '/path/to/the/checkout[binary,tasks]'": "needs a package index",
-    "pip install '/path/to/the/checkout[embedded,tasks]'": "needs a package index",
+    "pip install '/path/to/the/checkout[binary]'": "needs a package index",
+    "pip install '/path/to/the/checkout[embedded]'": "needs a package index",
     ".venv/bin/pip install -e '.[dev]'": "needs a package index",
     ".venv/bin/pip install -e '.[example]'": "needs a package index",
     ".venv/bin/pip install -e '.[test]'": "needs a package index; .ci/run runs it",

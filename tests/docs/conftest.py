@@ -8,7 +8,7 @@ from tests.docs.page import Page, python_blocks
 @pytest.fixture
 def _project_settings(db, settings, _no_warnings_about_replays):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
-    settings.MAILERS = {"default": {"BACKEND": "django.core.mail.backends.locmem.EmailBackend"}}  # Django 6.1
+    settings.MAILERS = {"default": {"BACKEND": "django.core.mail.backends.locmem.EmailBackend"}}
 
 
 @pytest.fixture

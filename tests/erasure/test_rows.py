@@ -25,8 +25,6 @@ class VisibleMembers(models.Manager):
 @pytest.fixture(params=["CASCADE", "DB_CASCADE"])
 def member(request):
     """A member with one booking, which has one seat."""
-    if not hasattr(models, request.param):
-        pytest.skip("DB_CASCADE needs Django 6.1")
     on_delete = getattr(models, request.param)
 
     class Member(models.Model):

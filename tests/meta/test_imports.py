@@ -46,6 +46,67 @@ def test_an_exported_name_keeps_the_path_under_which_it_is_stored(path, module):
     assert exported.__module__ == f"django_durable.{module}"
 
 
+MINIMAL_PROJECT = """
+import django
+from django.conf import settings
+from django.template import engines
+
+templates = [{"BACKEND": "django.template.backends.django.DjangoTemplates"}]
+settings.configure(INSTALLED_APPS=%r, TEMPLATES=templates)
+django.setup()
+engines.all()
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "setup",
+    ["", MINIMAL_PROJECT % [], MINIMAL_PROJECT % ["django_durable"]],
+    ids=["without settings", "without the app", "without other apps"],
+)
+def test_freezegun_can_resolve_the_lazy_imports_in_any_process(setup):
+    environ = {name: value for name, value in os.environ.items() if name != "DJANGO_SETTINGS_MODULE"}
+    program = f"""{setup}
+import django_durable.testing.plugin
+from freezegun import freeze_time
+
+for _ in range(3):  # Each round finds the modules that the one before has imported.
+    with freeze_time("2030-01-01"):
+        pass
+"""
+    done = subprocess.run([sys.executable, "-c", program], env=environ, capture_output=True, text=True)
+    assert (done.returncode, done.stderr) == (0, "")
+
+
+@pytest.mark.slow
+def test_inspect_can_read_the_signature_of_every_public_function_and_method():
+    program = """
+import inspect, pkgutil
+import django
+from django.conf import settings
+
+admin = ["django.contrib.admin", "django.contrib.auth", "django.contrib.contenttypes"]
+settings.configure(INSTALLED_APPS=[*admin, "django_durable", "django_durable.contrib.celery"])
+django.setup()
+
+def check(owner, module):
+    for name in vars(owner).copy():
+        value = getattr(owner, name, None)
+        if (name == "__init__" or name[0] != "_") and getattr(value, "__module__", "") == module:
+            if inspect.isfunction(value) or inspect.ismethod(value):
+                print(name, inspect.signature(value))
+            elif inspect.isclass(value) and value is not owner:
+                check(value, module)
+
+for each in pkgutil.walk_packages(pkgutil.resolve_name("django_durable").__path__, "django_durable."):
+    if ".migrations" not in each.name:
+        check(pkgutil.resolve_name(each.name), each.name)
+"""
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
+    assert (done.returncode, done.stderr) == (0, "")
+    assert {"send", "workflow", "enqueue_many"} <= {line.split()[0] for line in done.stdout.splitlines()}
+
+
 def test_importing_the_package_does_not_import_its_models():
     program = "import django_durable, sys; print('django_durable.models' in sys.modules)"
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)

@@ -1,7 +1,6 @@
 """Lists the repository's files and Python modules."""
 
 import ast
-import gc
 import shutil
 import subprocess
 from collections.abc import Iterator
@@ -29,8 +28,6 @@ class Module(NamedTuple):
 
 def modules(root: Path, *folders: str) -> Iterator[Module]:
     """Every Python file under the folders but migrations, which are written by a tool and then kept."""
-    # On Python 3.11, ast.parse() fails if it collects an object that logs a traceback, such as a failed task.
-    gc.collect()
     for folder in folders or OURS:
         for path in sorted((root / folder).rglob("*.py")):
             place = path.relative_to(root).as_posix()

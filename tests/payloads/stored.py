@@ -33,7 +33,7 @@ class Kind(enum.StrEnum):
     CARD = "card"
 
 
-class Right(enum.Flag, boundary=enum.STRICT):  # Early releases of Python 3.11 drop unknown bits by default.
+class Right(enum.Flag):
     READ = enum.auto()
     WRITE = enum.auto()
 

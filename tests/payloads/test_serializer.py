@@ -224,16 +224,6 @@ def test_the_maximum_nesting_depth_round_trips_and_deeper_nesting_is_rejected():
     assert f"deeper than {MAX_DEPTH}" in str(refusal(nested(20_000)))
 
 
-@pytest.mark.skipif(
-    sys.version_info >= (3, 12), reason="json's C code has a stack of its own since Python 3.12"
-)
-def test_a_value_nested_too_deeply_for_the_remaining_stack_is_refused():
-    def from_below(frames):
-        return from_below(frames - 1) if frames else refusal((nested(400),))
-
-    assert "nested too deeply" in str(from_below(sys.getrecursionlimit() - 400))
-
-
 def test_a_value_with_too_many_items_is_rejected_even_if_they_are_all_the_same_object(monkeypatch):
     monkeypatch.setattr("django_durable.payloads.values.MAX_VALUES", 20_000)
     tangle: list[object] = []

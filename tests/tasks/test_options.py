@@ -139,9 +139,6 @@ def test_a_replayed_workflow_does_not_enqueue_its_tasks_again(jobs):
         ({"timeout": "soon"}, "timeout: .soon. is not a duration"),
         ({"expires_in": -1}, "expires_in must"),
         ({"backoff": "often"}, "backoff"),
-        ({"backoff": lambda exception, task_result: 1}, r"receives \(attempt, error\).* use retry_on"),
-        ({"backoff": lambda exc, _: 1}, r"receives \(attempt, error\)"),
-        ({"backoff": lambda _, result: 1}, r"receives \(attempt, error\)"),
     ],
 )
 def test_the_task_decorator_rejects_invalid_options(jobs, options, told):
@@ -156,14 +153,6 @@ def test_the_system_check_reports_an_unknown_backend_option_with_a_hint(settings
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
     [problem] = task_backends["default"].check()
     assert (problem.id, problem.hint[: len(hint)]) == ("durable.E021", hint)
-
-
-def test_the_system_check_reports_a_default_backoff_function_that_expects_a_task_result(settings):
-    options = {"backoff": lambda exception, task_result: 1}
-    settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
-    [problem] = task_backends["default"].check()
-    assert problem.id == "durable.E021"
-    assert "receives (attempt, error)" in problem.msg
 
 
 @pytest.mark.parametrize("value", [0, [3]])

@@ -7,7 +7,6 @@ from contextlib import ExitStack
 from io import StringIO
 from logging.handlers import BufferingHandler
 
-import django
 import pytest
 from django.db import connection
 from django.tasks.signals import task_finished
@@ -192,7 +191,7 @@ def test_the_mail_about_a_failed_task_is_not_sent_by_the_thread_that_writes_resu
     jobs, console, settings, monkeypatch, name
 ):
     threads = []
-    settings.ADMINS = ["ann@example.com"] if django.VERSION >= (6, 0) else [("Ann", "ann@example.com")]
+    settings.ADMINS = ["ann@example.com"]
     console()
     handler = AdminEmailHandler()
     handler.setLevel(logging.ERROR)

@@ -4,7 +4,6 @@ import json
 import re
 from contextlib import closing
 
-import django
 import pytest
 
 from tests.docs.page import find_snippet
@@ -23,7 +22,7 @@ TASKS = {
 TEMPLATES = [
     {"BACKEND": "django.template.backends.django.DjangoTemplates", "DIRS": ["own"], "APP_DIRS": True},
 ]
-ADMINS = ["admin@example.com" if django.VERSION >= (6,) else ("", "admin@example.com")]
+ADMINS = ["admin@example.com"]
 """
 CODE = """
 import logging
@@ -106,11 +105,8 @@ def project(server, tmp_path):
 
 
 def set_email_backend(project, backend):
-    if django.VERSION >= (6, 1):
-        mailers = {"default": {"BACKEND": backend, "OPTIONS": {"file_path": "mails"}}}
-        project.write("settings.py", f"MAILERS = {mailers}")
-    else:
-        project.write("settings.py", f"EMAIL_BACKEND = {backend!r}\nEMAIL_FILE_PATH = 'mails'")
+    mailers = {"default": {"BACKEND": backend, "OPTIONS": {"file_path": "mails"}}}
+    project.write("settings.py", f"MAILERS = {mailers}")
 
 
 def set_loggers(project, loggers):
@@ -199,8 +195,6 @@ def test_a_mail_handler_without_a_level_gets_no_routine_lines(project):
 
 
 def test_django_mails_each_failed_task(project):
-    if django.VERSION < (6,):
-        set_loggers(project, {"django_tasks": {"handlers": ["mail"], "level": "ERROR"}})
     work(project)
     assert len(list_subjects(project)) == 2
 

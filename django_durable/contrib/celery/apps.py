@@ -1,7 +1,11 @@
 """The Celery adapter's app configuration, which makes `run_queues` act as the Celery worker."""
 
+import celery
+from celery._state import connect_on_app_finalize
+from celery.signals import beat_init, task_prerun, worker_init
 from django.apps import AppConfig
 from django.core.checks import register
+from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.contrib.celery import project, transport
 from django_durable.signals import code_loaded, process_started, process_stopping
@@ -19,8 +23,10 @@ class CeleryConfig(AppConfig):
         return project.uses_adapter(app) and not app.conf.task_always_eager
 
     def ready(self) -> None:
-        from celery._state import connect_on_app_finalize
-        from celery.signals import beat_init, task_prerun, worker_init
+        if celery.VERSION < (5, 7):
+            raise ImproperlyConfigured(
+                f"{self.name} needs Celery 5.7, not {celery.__version__}. Install it with the extra 'celery'."
+            )
 
         # These need the models.
         from django_durable.contrib import integration

@@ -5,7 +5,6 @@ from weakref import WeakSet
 
 import django
 from celery import _state
-from celery.app.utils import Settings
 from celery.utils.imports import qualname, symbol_by_name
 from django.apps import apps
 
@@ -60,8 +59,7 @@ def get_moved_queues(app: Any) -> Any:
 
 def is_set(app: Any, name: str) -> bool:
     """Return whether the project has set one of Celery's settings, even if only to its default."""
-    conf = app.conf.finalize()  # Before Celery 5.7, conf.value_set_for() overlooks the app's namespace.
-    return Settings({}, conf.maps[:-1], conf._keys, conf.prefix).get(name) is not None
+    return app.conf.value_set_for(name) and app.conf[name] is not None
 
 
 def get_bootsteps(app: Any) -> dict[str, Any]:

@@ -13,7 +13,6 @@ from django.db.models import F, Model, QuerySet
 from django.test import TransactionTestCase, override_settings
 
 from django_durable.models import StepOutput, WorkflowStatus
-from example_project.mail import to_files
 from shop import orders
 from shop.demo import checks, customers
 from shop.demo.kill import Kill
@@ -33,7 +32,9 @@ class CheckTests(TransactionTestCase):
 
     def setUp(self) -> None:
         self.mail_folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.enterContext(override_settings(SHOP_LETTERS=self.mail_folder, **to_files(self.mail_folder)))
+        backend = "django.core.mail.backends.filebased.EmailBackend"
+        mailers = {"default": {"BACKEND": backend, "OPTIONS": {"file_path": self.mail_folder}}}
+        self.enterContext(override_settings(SHOP_LETTERS=self.mail_folder, MAILERS=mailers))
         prints = create_products(minimum=50)
         placed = [orders.place_order("ada@example.com", card, [(prints[0], 2)]) for card in Order.Card]
         self.work = Work([*placed, *customers.place_orders(3, prints)], orders.start_import(rows=1200))

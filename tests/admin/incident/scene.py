@@ -159,7 +159,6 @@ def wait_for_turns_and_holds():
 
 def leave_runs_waiting():
     question = workflows.answer_customer.using(id="question-1").enqueue("My print arrived torn.")
-    # The agent's imports and other runs' tracebacks both use ast, which isn't thread-safe in Python 3.11.
     wait_for(Status.WAITING, question.id)
     control.pause("reports")
     reports = workflows.build_report.enqueue_many([((customer,), {}) for customer in range(150)])

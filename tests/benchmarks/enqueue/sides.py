@@ -1,16 +1,11 @@
 """The ways to enqueue a job with one argument, and the table to which each adds a row."""
 
-import django
 from celery import Celery
 from django.apps import apps
 from django.db import models
+from django.tasks import task
 
 from django_durable import workflow
-
-if django.VERSION >= (6,):
-    from django.tasks import task
-else:
-    from django_tasks import task
 
 RUNS = "durable_workflow_status"
 celery = Celery("shop", broker_transport="django_durable.contrib.celery.transport:Transport")

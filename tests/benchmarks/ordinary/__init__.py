@@ -21,7 +21,6 @@ from importlib.metadata import PackageNotFoundError, version
 from statistics import median
 from typing import Any
 
-import django
 import psycopg
 from django.db import connection
 
@@ -35,8 +34,6 @@ SUMMARIZE = "SELECT bool_and(saves = 1), max(saved_at) - min(saved_at) FROM shop
 
 
 def run(quick: bool, only: Sequence[str], rounds: int, scale: float, one_core: bool = False) -> Report:
-    if django.VERSION < (6, 0):
-        raise SystemExit("This benchmark needs Django 6.0 or later, and therefore Python 3.12 or later.")
     if unknown := set(only) - set(SIDES):
         raise SystemExit(f"There is no side {min(unknown)!r}. Choose from {', '.join(SIDES)}.")
     versions = {name: _get_version(name) for name in ["loop", *(only or SIDES)]}

@@ -4,7 +4,6 @@ from datetime import timedelta
 
 import pytest
 from celery import chord, group
-from celery.app.defaults import DEFAULTS
 from celery.exceptions import ChordError
 from django.db.models.signals import post_init
 from django.utils import timezone
@@ -139,7 +138,6 @@ def test_replacing_a_task_inside_an_atomic_block_fails_the_task():
         result.get()
 
 
-@pytest.mark.skipif("result_chord_expires" not in DEFAULTS, reason="Celery 5.7 added the setting.")
 def test_the_result_chord_expires_setting_decides_how_long_a_finished_chord_is_stored(new_app):
     from django_durable.contrib.celery.models import Chord
 

@@ -141,15 +141,10 @@ def test_the_routing_key_decides_whether_a_task_bypasses_the_broker(new_app, mov
     assert [run.queue for run in WorkflowStatus.objects.all()] == ([queue] if queue in moved else [])
 
 
-@pytest.mark.slow
-def test_celerys_task_autodiscovery_does_not_fail_when_django_tasks_is_not_installed():
-    program = """
-import sys
-sys.modules["django.tasks"] = sys.modules["django_tasks"] = None
-from celery.loaders.base import find_related_module
-assert find_related_module("django_durable", "tasks") is None
-"""
-    subprocess.run([sys.executable, "-c", program], check=True)
+def test_an_older_celery_is_refused_when_django_starts(monkeypatch):
+    monkeypatch.setattr("celery.VERSION", (5, 6, 3))
+    with pytest.raises(ImproperlyConfigured, match=r"needs Celery 5\.7"):
+        apps.get_app_config("durable_celery").ready()
 
 
 def test_the_celery_guides_example_setup_passes_the_checks_and_can_send_a_task(settings):

@@ -15,7 +15,7 @@ import django
 
 ROOT_URLCONF = "urls"
 CELERY_WORKER_HIJACK_ROOT_LOGGER = False
-ADMINS = ["admin@example.com" if django.VERSION >= (6,) else ("", "admin@example.com")]
+ADMINS = ["admin@example.com"]
 EMAIL_BACKEND = "django.core.mail.backends.filebased.EmailBackend"
 EMAIL_FILE_PATH = "mails"
 

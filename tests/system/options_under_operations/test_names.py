@@ -6,15 +6,12 @@ from django_durable import control, schedules
 from django_durable.admin.runs.actions import COMMANDS
 from django_durable.core.options import NAMES, CreatedVia
 from django_durable.core.states import SOURCES
+from django_durable.tasks import declaration
 from tests.support.commands import list_commands
 from tests.system.options_under_operations.exceptions import EXCEPTIONS, MANUAL, build_table
 from tests.system.options_under_operations.kinds import Task, Workflow
 from tests.system.options_under_operations.operations import OPERATIONS
 from tests.system.options_under_operations.options import ROWS, WITHOUT_ROW
-
-declaration = pytest.importorskip(
-    "django_durable.tasks.declaration", reason="Django 5.2 without django-tasks"
-)
 
 # The operations that need no column, by the reason.
 WITHOUT_COLUMN = {

@@ -2,7 +2,6 @@
 
 import shutil
 
-import django
 import pytest
 
 from tests.stages import usually_only
@@ -209,9 +208,3 @@ def test_a_running_worker_does_not_need_the_packages_files(shop, worker_name):
     """)
     assert_only_charged(shop)
     assert "Traceback" not in worker.output
-
-
-@pytest.mark.skipif(django.VERSION >= (6,), reason="Django 6.0 has its own setting TASKS")
-def test_a_worker_starts_although_the_tasks_setting_is_for_something_else(project):
-    project.write("settings.py", 'import sys; sys.modules["django_tasks"] = None; TASKS = {"cleanup": {}}')
-    assert "Started worker" in project.manage("run_queues", "--burst")

@@ -23,7 +23,7 @@ PER_TEST = 300  # programs
 def trials(tmp_path, settings, caplog):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 1000}
     settings.TASKS = TASKS
-    for logger in ("django_durable", "django.tasks", "django_tasks", "asyncio"):
+    for logger in ("django_durable", "django.tasks", "asyncio"):
         caplog.set_level(logging.CRITICAL, logger)  # The programs fail on purpose, thousands of times.
     Queue.objects.get_or_create(name="default")
     worker = BackgroundWorker(poll_interval=0.05, no_scheduler=True)

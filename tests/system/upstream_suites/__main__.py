@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from importlib.util import find_spec
 from pathlib import Path
 
-from tests.system.upstream_suites.suites import DJANGO_HAS_TASKS, REWRITTEN, write_suites
+from tests.system.upstream_suites.suites import REWRITTEN, write_suites
 
 ROOT = REWRITTEN.parents[1]
 
@@ -18,8 +18,6 @@ def main() -> int:
         failed = run("wagtail_settings", [str(Path(__file__).with_name("wagtail_site.py"))]) or failed
     else:
         say_not_run("Wagtail's tasks, because Wagtail is not installed")
-    if not DJANGO_HAS_TASKS:
-        say_not_run("Django's own tests/tasks, because they need Django 6.0 or newer")
     return failed
 
 

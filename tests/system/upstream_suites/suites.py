@@ -9,7 +9,6 @@ from tests.system.upstream_suites.sources import CACHE, Replacement, rewrite, so
 
 REWRITTEN = CACHE / "rewritten"
 DJANGO_TASKS_DB = "0.13.0"
-DJANGO_HAS_TASKS = django.VERSION >= (6, 0)
 
 OURS = "tests.system.upstream_suites.backends"
 IN_DATABASE: Replacement = (r"\bSimpleTestCase\b", "TestCase")  # which may ask it
@@ -28,7 +27,6 @@ DATABASE: dict[str, tuple[Replacement, ...]] = {
             r"from django_tasks_db import .*",
             f"from {OURS} import DatabaseBackend, run_worker, wait_for_worker",
         ),
-        (r"\Aimport contextlib\n", r"from __future__ import annotations\nimport contextlib\n"),
         (r"import copy\n", r"import copy\nfrom tests.support.workers import database_url\n"),
         (r"from django_tasks_db\.\S+ import (?:\([^)]*\)|.*)", ""),  # for tests that are skipped
         (r"@exclusive_transaction\(\)", ""),
@@ -52,8 +50,7 @@ DATABASE: dict[str, tuple[Replacement, ...]] = {
 def write_suites() -> list[Path]:
     """Fetch and rewrite the tests; returns the modules to run."""
     suites = [*_write(source_of("django-tasks-db", DJANGO_TASKS_DB) / "tests", "tasks_db", DATABASE)]
-    if DJANGO_HAS_TASKS:
-        suites += _write(source_of("Django", django.__version__) / "tests" / "tasks", "tasks", DJANGO)
+    suites += _write(source_of("Django", django.__version__) / "tests" / "tasks", "tasks", DJANGO)
     return suites
 
 

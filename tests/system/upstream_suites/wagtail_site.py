@@ -1,4 +1,4 @@
-"""A worker runs Wagtail's tasks, which use the django-tasks backport on every Django version."""
+"""A worker runs Wagtail's tasks, which use the django-tasks backport."""
 
 from pathlib import Path
 from typing import Any

@@ -31,7 +31,7 @@ NOT_REPEATED = (
 def refuses_repeats(task: Any) -> bool:
     chosen = getattr(task, "at_most_once", None)
     if chosen is None:
-        return not (task.acks_late or getattr(task, "retry_on_worker_lost", False))
+        return not (task.acks_late or task.retry_on_worker_lost)
     return bool(chosen)
 
 
@@ -104,9 +104,8 @@ def choose_next_attempt(attempt: Attempt, error: Exception) -> AttemptRecord | N
     if is_forbidden(task):
         return None
     if isinstance(error, TimeLimitExceeded):
-        # Celery 5.7 added the options that are read with a default here.
-        is_wanted = task.acks_late and not getattr(task, "acks_on_timeout", task.acks_on_failure_or_timeout)
-    elif getattr(task, "retry_on_worker_lost", False):
+        is_wanted = task.acks_late and not task.acks_on_timeout
+    elif task.retry_on_worker_lost:
         return _retry(attempt, error)
     else:
         is_wanted = task.acks_late and task.reject_on_worker_lost

@@ -247,11 +247,10 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
                 # A chord that has failed can still succeed, if its failed members are retried.
                 is_sent = self._send_body(request.group, self.app.signature(request.chord), is_first_time)
                 failures = 0 if is_sent else self._forget_failed_members(request.group)
-                seconds = getattr(self, "chord_expires", self.expires)  # since Celery 5.7
                 get_rows(Chord).filter(id=request.group).update(
                     is_sent=is_sent,
                     arrived=F("arrived") - failures,
-                    expires_at=expires_after(seconds or FOREVER),
+                    expires_at=expires_after(self.chord_expires or FOREVER),
                 )
 
     def _forget_failed_members(self, chord_id: str) -> int:

@@ -7,7 +7,6 @@ import logging
 from concurrent.futures import Future
 from datetime import UTC, datetime
 from hashlib import sha256
-from types import SimpleNamespace
 from typing import Any
 
 from celery import schedules
@@ -126,12 +125,11 @@ class _Sender(Scheduler):  # type: ignore[misc]
         self.apply_entry(entry)
         return self.outcome.result(timeout=0)
 
-    def apply_async(self, *args: Any, **kwargs: Any) -> SimpleNamespace:
+    def apply_async(self, *args: Any, **kwargs: Any) -> None:
         """Send the task, and save its id or the error in `self.outcome` for `send()`.
 
         Celery's `apply_entry()`, which calls this method, would only log them.
         """
-        task_id = None
         try:
             # A task's own apply_async() may decide to send nothing.
             task_id = getattr(super().apply_async(*args, **kwargs), "id", None)
@@ -139,7 +137,6 @@ class _Sender(Scheduler):  # type: ignore[misc]
             self.outcome.set_exception(error.__context__ or error)
         else:
             self.outcome.set_result(task_id)
-        return SimpleNamespace(id=task_id)  # Celery 5.3 reads this attribute in any case.
 
 
 @step(name="send", atomic=True)
