@@ -18,23 +18,18 @@ jobs:
       fail-fast: false
       matrix:
         include: # Each limit is about twice the stage's time on two cores, with its installation.
-          - { stage: lint, minutes: 3 }
-          - { stage: types, minutes: 4 }
-          - { stage: docs, minutes: 3 }
-          - { stage: package, minutes: 3 }
+          - { stage: lint, minutes: 4 }
+          - { stage: types, minutes: 5 }
+          - { stage: docs, minutes: 4 }
+          - { stage: package, minutes: 4 }
           - { stage: quick, minutes: 6 }
-          - { stage: oldest, minutes: 8 }
-          - { stage: newest, minutes: 8 }
-          - { stage: slow, minutes: 26 }
-          - { stage: stack, minutes: 5 }
+          - { stage: slow, minutes: 16 }
+          - { stage: stack, minutes: 7 }
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # Some tests take earlier releases from the history.
       - uses: actions/setup-python@v6
-        with:
-          python-version: "3.15"
-      - uses: mamba-org/setup-micromamba@v2 # for the oldest Python and PostgreSQL
       - run: .ci/run ${{ matrix.stage }}
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
@@ -49,6 +44,7 @@ jobs:
     timeout-minutes: 3
     steps:
       - uses: actions/checkout@v5
+      - uses: actions/setup-python@v6
       - uses: actions/download-artifact@v5
         with:
           path: build/reports

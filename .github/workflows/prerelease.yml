@@ -18,7 +18,4 @@ jobs:
         with:
           fetch-depth: 0 # Some tests take earlier releases from the history.
       - uses: actions/setup-python@v6
-        with:
-          python-version: "3.15"
-      - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run prerelease

@@ -17,7 +17,6 @@ NOT_RUN = {
     ".venv/bin/pip install -e '.[test]'": "needs a package index; .ci/run runs it",
     ".venv/bin/pre-commit install -t pre-commit -t pre-push": "changes the hooks of the checkout",
     ".venv/bin/python -m pytest": "starts these tests; .ci/run runs it",
-    """PATH="$(printf '%s:' "$(pyenv root)"/versions/3.1[1-5].*/bin)$PATH" tox""": "starts these tests",
     ".venv/bin/python example_project/manage.py demo": "is long; tests/example_project runs it with --quick",
 }
 

@@ -18,7 +18,6 @@ from xml.etree import ElementTree
 ACCEPTED = (
     r"THOROUGH",
     r"(version of|needs) PostgreSQL|no PostgreSQL of its own",
-    r"needs (Django|Python) \d",
     r"\b(Linux|macOS|Windows|platform)\b",
     r"only root\b",
     r"^does not apply: ",

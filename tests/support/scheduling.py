@@ -30,7 +30,6 @@ LONG = {  # files whose single tests take longest: none of them is begun while t
 }
 SHARED_SETUP = {  # files with an expensive module fixture, which each process would otherwise set up again
     "tests/admin/test_sqlite.py",
-    "tests/meta/test_check_skips.py",
     "tests/meta/test_distributions.py",
     "tests/releases/test_mixed_releases.py",
     "tests/releases/test_public_names.py",

@@ -13,7 +13,7 @@ from urllib.parse import urlsplit, urlunsplit
 from django.db import connection
 
 from django_durable.models import Executor, WorkflowStatus
-from tests.support.sizes import IS_THOROUGH
+from tests.support.sizes import IS_NIGHTLY
 from tests.support.waiting import LONGEST, until
 from tests.support.warm_start import WarmProcess
 from tests.testapp.models import Probe
@@ -32,7 +32,7 @@ class WorkerProcess:
         number = next(_numbers)
         self.name = f"durable-worker-{os.getpid()}-{number}"
         self.log = folder / f"worker-{number}.log"
-        is_cold = is_cold or IS_THOROUGH or any(each.startswith("--processes") for each in arguments)
+        is_cold = is_cold or IS_NIGHTLY or any(each.startswith("--processes") for each in arguments)
         start = _start_cold if is_cold else WarmProcess
         self.process = start(
             ["run_queues", *arguments], _environment(PGAPPNAME=self.name, **environment), self.log

@@ -14,7 +14,7 @@ from django_durable import workflow
 from django_durable.exceptions import PayloadUnreadable
 from django_durable.management.export import run_document
 from django_durable.payloads.serializer import decode, decode_error
-from tests.support.sizes import size
+from tests.support.sizes import FIRST_FRESH_SEED, IS_NIGHTLY, size
 from tests.support.workers import database_url
 from tests.system.fuzzed_data import watch
 
@@ -25,9 +25,10 @@ INPUTS = {"payloads": 2000, "errors": 1000, "graphs": 15, "durations": 1000, "cr
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("reader", INPUTS)
 def test_decoders_handle_fuzzed_input_safely(reader):
-    count = INPUTS[reader] * size(1, thorough=10)
+    count = INPUTS[reader] * size(1, thorough=30 if IS_NIGHTLY else 3)
+    seed = size(0, thorough=FIRST_FRESH_SEED)
     done = subprocess.run(
-        [sys.executable, "-m", "tests.system.fuzzed_data", f"{reader}={count}"],
+        [sys.executable, "-m", "tests.system.fuzzed_data", f"{reader}={count}", f"--seed={seed}"],
         cwd=Path(__file__).parents[3],
         env={**os.environ, "DATABASE_URL": database_url()},
         capture_output=True,

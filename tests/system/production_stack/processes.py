@@ -13,7 +13,7 @@ from pathlib import Path
 from textwrap import dedent
 
 from tests.support import waiting
-from tests.support.sizes import IS_THOROUGH
+from tests.support.sizes import IS_NIGHTLY
 from tests.support.warm_start import WarmProcess
 
 TIMEOUT = 120  # seconds; only a failing test waits that long
@@ -139,7 +139,7 @@ class Project:
     """A Django project in a temporary folder, with `settings.py` and an empty app called `app`.
 
     Its processes get `environment`, plus the keyword arguments of the method that starts them. Those that
-    only run Django are forked, unless THOROUGH is set or a keyword argument configures the interpreter.
+    only run Django are forked, unless NIGHTLY is set or a keyword argument configures the interpreter.
     """
 
     def __init__(self, folder, database_url):
@@ -166,7 +166,7 @@ class Project:
         log = self.folder / f"process-{len(self.processes)}.log"
         env = os.environ | self.environment | environment
         runs_django = arguments[0] == "-c" or arguments[:2] == ("-m", "django")
-        is_cold = IS_THOROUGH or any(name.startswith("PYTHON") for name in environment)
+        is_cold = IS_NIGHTLY or any(name.startswith("PYTHON") for name in environment)
         kind = ForkedPython if runs_django and not is_cold else Process
         self.processes.append(kind([sys.executable, *arguments], log, cwd=self.folder, env=env))
         return self.processes[-1]

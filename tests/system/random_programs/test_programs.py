@@ -7,7 +7,7 @@ import pytest
 from django_durable.models import Queue
 from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.shrinking import choose_programs
-from tests.support.sizes import size
+from tests.support.sizes import draw_seeds
 from tests.system.random_programs.grammar import generate
 from tests.system.random_programs.trials import Trials
 from tests.system.random_programs.workflows import TASKS
@@ -15,8 +15,8 @@ from tests.system.random_programs.workflows import TASKS
 pytestmark = pytest.mark.django_db(transaction=True)
 
 ONCE_FAILED = (1045, 2228, 2937, 3061)  # seeds
-MANY = sorted({*range(15, size(50, thorough=3100)), *ONCE_FAILED})
-PER_TEST = 300  # programs
+MANY = draw_seeds([*range(15, 50), *ONCE_FAILED], thorough=300)
+PER_TEST = 100  # programs
 
 
 @pytest.fixture

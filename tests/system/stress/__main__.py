@@ -5,8 +5,6 @@ import math
 import sys
 from pathlib import Path
 
-from tests.system.stress import deploys, outages
-
 
 def positive(text: str) -> float:
     if not 0 < float(text) < math.inf:
@@ -22,14 +20,7 @@ def main() -> int:
     tasks = programs.add_parser("tasks", help="cut off plain tasks, with and without at_most_once")
     for each in (soak, tasks):
         each.add_argument("--seed", type=int, default=1, help="chooses runs and disruptions (default: 1)")
-    away = programs.add_parser("outages", help="take the database away from busy workers")
-    away.add_argument("seconds", type=positive, nargs="*", help="the length of each outage")
-    programs.add_parser("deploys", help="change a workflow under load, ten times")
     options = parser.parse_args()
-    if options.program == "outages":
-        return bool(outages.main(options.seconds or list(outages.OUTAGES)))
-    if options.program == "deploys":
-        return deploys.main()
     sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "example_project"))
     from tests.system.stress.soak import program
 

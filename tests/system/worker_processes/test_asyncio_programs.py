@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from tests.support.sizes import size
+from tests.support.sizes import draw_seeds
 from tests.support.waiting import GLANCE
 from tests.workflows.replay.asyncio_trials import Trials, choose_programs
 
@@ -61,7 +61,7 @@ def is_warning(line):
 def test_programs_replay_exactly_although_their_workers_are_killed(start, tmp_path):
     killer = Killer(start)
     trials = Trials(tmp_path, killer.advance, killer.list_warnings)
-    programs = choose_programs(range(5000, size(5025, thorough=6000)))
+    programs = choose_programs(draw_seeds(range(5000, 5025), thorough=100))
     # A fast machine can finish all the programs within one worker's lifetime.
     while len(killer.workers) <= KILLS:
         trials.check(programs)

@@ -9,7 +9,7 @@ import pytest
 from django_durable.models import Queue
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
-from tests.support.sizes import size
+from tests.support.sizes import draw_seeds
 from tests.workflows.replay.asyncio_trials import Trials, choose_programs
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -46,9 +46,9 @@ def test_a_few_programs_replay_exactly_when_drained(drained):
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_many_programs_replay_exactly_in_a_worker(in_worker):
-    in_worker.check(choose_programs(range(100, size(135, thorough=2100))))
+    in_worker.check(choose_programs(draw_seeds(range(100, 135), thorough=250)))
 
 
 @pytest.mark.slow
 def test_many_programs_replay_exactly_when_drained(drained):
-    drained.check(choose_programs(range(3000, size(3010, thorough=3500))))
+    drained.check(choose_programs(draw_seeds(range(3000, 3010), thorough=50)))

@@ -11,7 +11,6 @@ from datetime import UTC, datetime
 from typing import Any
 
 from django_durable import arecv, asend, asleep, gather, recv, send, sleep, step, workflow, workflow_id
-from tests.system.stress.bodies import note
 from tests.system.stress.soak.plan import CHILD_CALLS, child_ids
 
 SECONDS = {"step": 0.05, "slow": 2.0, "atomic": 0.05, "isolated": 0.3}
@@ -20,6 +19,13 @@ SLEEPS = {"nap": 0.2, "sleep": 1.5}  # below and above SUSPEND_AFTER
 
 # When an execution began, and the value of its last step. A replay doesn't compare a datetime.
 Origin = tuple[datetime, str]
+
+
+def note(*facts: object) -> None:
+    """Add a line and the time to the record. It is a file, as the database may be away."""
+    record = os.open(os.environ["STRESS_RECORD"], os.O_WRONLY | os.O_APPEND | os.O_CREAT)
+    os.write(record, f"{' '.join(map(str, facts))} {time.time()}\n".encode())
+    os.close(record)
 
 
 def begin_execution() -> datetime:

@@ -10,12 +10,16 @@ from django.db import InterfaceError, OperationalError, connection, transaction
 
 from django_durable import send
 from django_durable.exceptions import WorkflowNotFound
-from tests.system.stress.server_and_record import left
+from django_durable.models import WorkflowStatus
 from tests.system.stress.soak.bodies import awaiting, blocking
 from tests.system.stress.soak.plan import Burst, Run
 
 MAX_ACTIVE = 500  # runs
 MAX_LATE = 60.0  # seconds
+
+
+def count_active() -> int:
+    return WorkflowStatus.objects.active().count()
 
 
 class Load(threading.Thread):
@@ -36,7 +40,7 @@ class Load(threading.Thread):
         for at, action, burst in sorted(actions, key=lambda action: action[0]):
             late = time.monotonic() - started - at
             time.sleep(max(0, -late))
-            if action is enqueue and (late > MAX_LATE or until_confirmed(left) > MAX_ACTIVE):
+            if action is enqueue and (late > MAX_LATE or until_confirmed(count_active) > MAX_ACTIVE):
                 self.skipped.add(burst)
             if burst not in self.skipped:
                 until_confirmed(action, burst)

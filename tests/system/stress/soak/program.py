@@ -23,11 +23,11 @@ import django
 from django.core.management import call_command
 from django.db import connection
 
-from tests.system.stress.server_and_record import left
 from tests.system.stress.soak import plan
 from tests.system.stress.soak.chaos import Chaos, DenseChaos
 from tests.system.stress.soak.fleet import Fleet
 from tests.system.stress.soak.server import SoakServer
+lazy from tests.system.stress.soak.load import count_active
 
 if TYPE_CHECKING:
     from tests.system.stress.soak.checks import Verdict
@@ -139,7 +139,7 @@ def drain(chaos: Chaos, *sources: threading.Thread) -> float:
     started = moved = time.monotonic()
     before = None
     while time.monotonic() < min(moved + STALLED, started + LONGEST_DRAIN):
-        is_loading, active = any(source.is_alive() for source in sources), left()
+        is_loading, active = (any(source.is_alive() for source in sources), count_active())
         if not (is_loading or active):
             break
         if active != before:
