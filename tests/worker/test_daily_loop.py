@@ -13,7 +13,6 @@ from tests.system.production_stack.servers import Postgres
 pytestmark = pytest.mark.slow
 
 SETTINGS = """
-import django
 
 TASKS = {
     "default": {"BACKEND": "django_durable.tasks.DurableBackend"},

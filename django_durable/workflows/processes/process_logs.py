@@ -179,7 +179,7 @@ class Diversion:
 def _apply_filters(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord | None:
     """Return the record as the handler's filters leave it, or None if they reject it."""
     result: object = handler.filter(record)
-    if isinstance(result, logging.LogRecord):  # Since Python 3.12, a filter can replace the record.
+    if isinstance(result, logging.LogRecord):  # A filter can replace the record.
         return result
     return record if result else None
 

@@ -20,7 +20,6 @@ def notifications():
     connection.ensure_connection()
     with psycopg.connect(connection.connection.info.dsn, autocommit=True) as ears:
         payloads = []
-        # In psycopg 3.2.1, notifies() misses what arrives during a query.
         ears.add_notify_handler(lambda notification: payloads.append(notification.payload))
         ears.execute("LISTEN durable_line")
 

@@ -15,7 +15,7 @@ def plain(loop, work, **options):
     return asyncio.Task(work, loop=loop, **options)
 
 
-FOREIGN = [plain, *([asyncio.eager_task_factory] if hasattr(asyncio, "eager_task_factory") else [])]
+FOREIGN = [plain, asyncio.eager_task_factory]
 
 
 @step
