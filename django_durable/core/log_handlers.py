@@ -12,6 +12,7 @@ from django.dispatch import Signal
 from django.utils.log import AdminEmailHandler, RequireDebugFalse, RequireDebugTrue
 
 from django_durable import compat
+from django_durable.core.own_threads import OwnThread
 
 
 def enable_loggers() -> None:
@@ -58,7 +59,7 @@ class LogProbe:
         """Return whether a line that was logged at the previous call would still be waiting for its turn."""
         if self._waiter is not None and self._waiter.is_alive():
             return True
-        self._waiter = threading.Thread(target=self._wait_for_handlers, name="durable-log-probe", daemon=True)
+        self._waiter = OwnThread(target=self._wait_for_handlers, name="durable-log-probe", daemon=True)
         with suppress(RuntimeError):  # The system has refused another thread. The next call tries again.
             self._waiter.start()
         return False

@@ -10,6 +10,7 @@ from contextlib import suppress
 from types import FrameType
 
 from django_durable import compat
+from django_durable.core.own_threads import OwnThread
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -65,4 +66,4 @@ class StackReporter:
         while numbers := os.read(self._reader, 512):
             if signal.SIGQUIT in numbers:
                 # Logging from this thread would make it known to `threading`.
-                threading.Thread(target=log_stacks, name="durable-stacks", daemon=True).start()
+                OwnThread(target=log_stacks, name="durable-stacks", daemon=True).start()

@@ -21,6 +21,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 lazy import psycopg
 
 from django_durable import compat
+from django_durable.core.own_threads import OwnThread
 from django_durable.core.retry import Backoff
 from django_durable.database.connections import discard, try_connecting
 from django_durable.database.errors import is_connection_shortage, is_pool_error
@@ -176,7 +177,7 @@ def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: ConnectionWait)
         if taken.exception() is None:
             pool.putconn(taken.result())
 
-    threading.Thread(target=copy_context().run, args=[take], name="durable-pool-wait", daemon=True).start()
+    OwnThread(target=copy_context().run, args=[take], name="durable-pool-wait", daemon=True).start()
     try:
         while not futures.wait([taken], SHORTAGE_BACKOFF.longest).done:
             wait.check("its pool is empty")

@@ -11,6 +11,7 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 
+from django_durable.core.own_threads import OwnThread
 from django_durable.database.connections import watch_connects
 from django_durable.database.reuse import close_all
 from django_durable.worker.options import parse_keywords
@@ -66,9 +67,7 @@ class BackgroundWorker:
             finally:
                 close_all()
 
-        self._thread = threading.Thread(
-            target=work, args=[create_worker()], name="durable-worker", daemon=True
-        )
+        self._thread = OwnThread(target=work, args=[create_worker()], name="durable-worker", daemon=True)
         self._thread.start()
 
     def stop(self) -> None:

@@ -11,7 +11,6 @@ import os
 import threading
 import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
 from uuid import UUID
 
@@ -20,6 +19,7 @@ from django.db import connections, transaction
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.conf import settings
 from django_durable.core.options import Options
+from django_durable.core.own_threads import OwnThreadPool
 from django_durable.core.run import Deferred, Run
 from django_durable.database import routing
 from django_durable.database.connections import close_connection, watch_connects
@@ -106,7 +106,7 @@ class LocalExecutor(Service):
 
     def __init__(self, using: str) -> None:
         self.using = using
-        self._threads = ThreadPoolExecutor(THREADS, thread_name_prefix="durable-start")
+        self._threads = OwnThreadPool(THREADS, thread_name_prefix="durable-start")
         self._lock = threading.Lock()
         self._running: list[str] = []
         self._hosts: dict[Execution, Host] = {}

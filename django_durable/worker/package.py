@@ -8,6 +8,7 @@ from importlib import import_module
 from django.apps import apps
 
 from django_durable import discovery
+from django_durable.core import observed_calls
 from django_durable.core.log_handlers import enable_loggers
 from django_durable.database import sql
 from django_durable.runs.tasks import uses_tasks
@@ -29,6 +30,7 @@ def load_package() -> None:
         import_module("django_durable.tasks")
     _import_with_submodules("django_durable")
     sql.load_all()
+    observed_calls.start()
     if logging.getLogger("django_durable").disabled:  # A second django.setup() has applied LOGGING again.
         enable_loggers()
 

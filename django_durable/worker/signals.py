@@ -16,6 +16,7 @@ from types import FrameType
 from typing import NamedTuple
 
 from django_durable.core.os_signals import SIGNALS, STOP_SIGNALS, fork_signals
+from django_durable.core.own_threads import OwnThread
 from django_durable.core.stacks import log_stacks
 
 # Stop signals within this many seconds of the first are one request. A platform may signal every process, and
@@ -71,7 +72,7 @@ class StopRequests:
                 previous_handler = signal.signal(number, self._received)
                 undo.callback(signal.signal, number, previous_handler or signal.SIG_DFL)
         arrivals, doorbell = _open_signal_sockets()
-        thread = threading.Thread(target=self._count, args=[arrivals], name="durable-signals", daemon=True)
+        thread = OwnThread(target=self._count, args=[arrivals], name="durable-signals", daemon=True)
         thread.start()
         undo.callback(thread.join)
         undo.enter_context(doorbell)

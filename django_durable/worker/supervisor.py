@@ -8,7 +8,6 @@ import shlex
 import socket
 import subprocess
 import sys
-import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
@@ -21,6 +20,7 @@ from django.apps import apps
 from django.utils.autoreload import ensure_echo_on
 
 from django_durable import compat
+from django_durable.core.own_threads import OwnThread
 from django_durable.core.retry import Backoff
 from django_durable.worker.forks import ForkedProcess
 from django_durable.worker.options import get_child_file
@@ -137,7 +137,7 @@ def watch_other_modules(requests: StopRequests) -> None:
                     requests.stop()
                     return
 
-    threading.Thread(target=watch, name="durable-reload", daemon=True).start()
+    OwnThread(target=watch, name="durable-reload", daemon=True).start()
 
 
 def log_change(path: Path) -> None:
@@ -406,7 +406,7 @@ def watch_parent(requests: StopRequests, pipe: int, on_death: Callable[[], None]
                     requests.stop()
         on_death()
 
-    threading.Thread(target=watch, name="durable-parent-watch", daemon=True).start()
+    OwnThread(target=watch, name="durable-parent-watch", daemon=True).start()
 
 
 def build_program(command_line: list[str] | None, arguments: list[str]) -> Program:

@@ -12,6 +12,7 @@ from contextlib import suppress
 from typing import Any
 
 from django_durable import compat
+from django_durable.core.own_threads import OwnThread
 from django_durable.database.reuse import release_wanted_connections
 from django_durable.runs.caller_context import default_context
 from django_durable.worker.pool.threads import SerialExecutor, ThreadPool
@@ -108,7 +109,7 @@ class EventLoop:
     def _get_loop(self) -> asyncio.AbstractEventLoop:
         with self._lock:
             if self._thread is None:
-                thread = threading.Thread(target=self._run, name="durable-event-loop", daemon=True)
+                thread = OwnThread(target=self._run, name="durable-event-loop", daemon=True)
                 thread.start()
                 self._thread = thread
         return self._loop.result()

@@ -33,6 +33,7 @@ from django.core.cache import caches
 from django.utils import translation
 
 from django_durable import compat, discovery
+from django_durable.core import observed_calls
 from django_durable.core.command_line import find_main_module
 from django_durable.core.os_signals import SIGNALS
 from django_durable.core.stacks import log_stacks
@@ -305,4 +306,5 @@ def _warm_up(modules: list[str]) -> None:
         import_module(name)
     with translation.override(settings.LANGUAGE_CODE):  # This reads the catalogs of all apps.
         pass
+    observed_calls.start()
     gc.freeze()  # A collection in a forked process would copy the pages of all the objects that it visits.

@@ -26,6 +26,7 @@ from typing import Any, cast
 from django.utils.log import AdminEmailHandler
 
 from django_durable import compat
+from django_durable.core.own_threads import OwnThread
 from django_durable.core.task_logs import RepeatedTaskLines
 from django_durable.database import tenants
 from django_durable.database.reuse import close_all
@@ -245,7 +246,7 @@ class LogReceiver:
         self._ends_of_calls = threading.Semaphore(0)
         self.use_current_context()
         process.setblocking(True)  # The project may have set a default timeout.
-        self._thread = threading.Thread(target=self._receive, name="durable-process-logs", daemon=True)
+        self._thread = OwnThread(target=self._receive, name="durable-process-logs", daemon=True)
         self._thread.start()
 
     def use_current_context(self) -> None:

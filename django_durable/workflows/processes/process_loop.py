@@ -1,7 +1,6 @@
 """Runs the async code of a task process, whose main thread executes its `sync_to_async()` calls."""
 
 import asyncio
-import threading
 from collections.abc import Awaitable, Callable
 from contextlib import nullcontext, suppress
 from functools import cache
@@ -10,6 +9,7 @@ from typing import Any
 from asgiref.sync import async_to_sync
 
 from django_durable import compat
+from django_durable.core.own_threads import OwnThread
 from django_durable.database.reuse import release_wanted_connections
 from django_durable.database.shortages import WaitGuard, is_connection_wanted
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
@@ -63,5 +63,5 @@ def _get_loop() -> asyncio.AbstractEventLoop:
             with suppress(SystemExit, KeyboardInterrupt):
                 loop.run_forever()
 
-    threading.Thread(target=run, name="durable-event-loop", daemon=True).start()
+    OwnThread(target=run, name="durable-event-loop", daemon=True).start()
     return loop

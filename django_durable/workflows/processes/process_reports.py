@@ -3,8 +3,8 @@
 import pickle
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
 
+from django_durable.core.own_threads import OwnThreadPool, OwnTimer
 from django_durable.database.statements import Rows
 from django_durable.runs.reports import OnError, Query, Reporter
 from django_durable.runs.writes import Change
@@ -37,7 +37,7 @@ class ProcessReporter(Reporter):
         with self._sending:
             delay = self._add(change, delay, on_error).due - time.monotonic()
             if delay > 0 and self._timer is None:
-                self._timer = threading.Timer(delay, self._forward)
+                self._timer = OwnTimer(delay, self._forward)
                 self._timer.daemon = True
                 self._timer.start()
         if delay <= 0:
@@ -48,7 +48,7 @@ class ProcessReporter(Reporter):
             return super().fetch(query)
         # A soft timeout may interrupt this thread. Leaving the block then waits for the answer, so that the
         # query can't overwrite the state with which the task ends.
-        with ThreadPoolExecutor(1, "durable-reports") as thread:
+        with OwnThreadPool(1, "durable-reports") as thread:
             return thread.submit(self._ask, query).result()
 
     def close(self) -> None:

@@ -19,6 +19,7 @@ from typing import NamedTuple
 lazy import ctypes
 
 from django_durable.core.os_signals import STOP_SIGNALS
+from django_durable.core.own_threads import OwnThread
 from django_durable.instrumentation import renew_sentry_transport
 from django_durable.workflows.processes.channel import Inbox
 from django_durable.workflows.processes.process import main
@@ -65,7 +66,7 @@ def supervise(lifeline: socket.socket, channel: socket.socket, logs: socket.sock
     channel.close()
     logs.close()
     out_of_memory = threading.Event()
-    threading.Thread(target=_guard, args=(lifeline, child, out_of_memory), daemon=True).start()
+    OwnThread(target=_guard, args=(lifeline, child, out_of_memory), daemon=True).start()
     pid, status = os.wait()
     while pid != child:
         pid, status = os.wait()

@@ -27,6 +27,7 @@ from typing import Any
 from django.db.backends.signals import connection_created
 
 import django_durable
+from django_durable.core.own_threads import OwnThread
 from django_durable.workflows.runtime.event_loop import WorkflowLoop
 from django_durable.workflows.runtime.tasks import create_task
 from tests.system.simulation.scheduler import Scheduler
@@ -178,6 +179,7 @@ _STAND_INS = [
         threading,
         _altered(threading, Thread=Thread, Lock=Lock, Event=Event, current_thread=current_thread),
     ),
+    (OwnThread, Thread),
     (queue.SimpleQueue, SimpleQueue),
     (concurrent.futures.Future, Future),
     (concurrent.futures.wait, wait_for_futures),

@@ -27,10 +27,6 @@ from tests.workflows.instances.row_programs import ARGUMENTS, MAX_ATTEMPTS, Call
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
-# These programs refresh a value, and then write the old one back by saving another instance of the row. That
-# is refused as an unsaved change, whereas the oracle loses the update.
-REFUSED_SEEDS = (884, 1573, 2305)
-
 
 class Version(NamedTuple):
     name: str
@@ -269,7 +265,7 @@ def compare_with_oracle(
     execute_ready: Callable[[], object] = run_worker,
 ) -> None:
     """Fail with the seeds whose versions differ from the oracle, and with the shortest of their programs."""
-    programs = [generate(seed, steps) for seed in seeds if seed not in REFUSED_SEEDS]
+    programs = [generate(seed, steps) for seed in seeds]
     runs = {
         (each.seed, version): enqueue(each, version) for each in programs for version in (ORACLE, *versions)
     }
@@ -317,3 +313,9 @@ def test_isolated_steps_do_the_same_with_instances_as_with_ids(first):
 @pytest.mark.slow
 def test_the_oracle_does_the_same_when_it_is_replayed():
     compare_with_oracle(range(size(4, thorough=100)), steps=list(STEPS), versions=[REPLAYED_ORACLE])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [884, 1573, 2305])
+def test_a_refreshed_value_may_be_overwritten_by_saving_another_instance_of_the_row(seed):
+    compare_with_oracle(range(seed, seed + 1))
