@@ -30,7 +30,7 @@ from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
-HISTORIES = range(size(5, thorough=25))
+HISTORIES = range(size(5, thorough=10, nightly=25))
 QUEUE = "default"
 DEAD = size(10_000, thorough=20_000)
 FEW = 400  # buffers of a claim that takes one row; its counts alone would walk one for every ten dead rows
@@ -112,7 +112,7 @@ def test_no_active_run_is_older_than_the_cached_oldest_claim():
 
 
 def test_claims_that_skip_dead_rows_match_the_reference_implementation():
-    assert differences(range(200, size(205, thorough=260))) == []
+    assert differences(range(200, size(205, thorough=215, nightly=260))) == []
 
 
 def test_a_claim_begun_before_a_limit_existed_counts_toward_it_once_committed():

@@ -51,4 +51,4 @@ class PlainHistory(History):
 
 @pytest.mark.parametrize("kind", [History, PlainHistory])
 def test_claims_with_cursors_match_the_reference_implementation(kind: type[History]) -> None:
-    assert differences(range(size(6, thorough=100)), kind=kind) == []
+    assert differences(range(size(6, thorough=20, nightly=100)), kind=kind) == []

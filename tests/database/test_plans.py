@@ -3,7 +3,8 @@
 The statistics are fresh, or were taken before a burst while the tables were idle or empty. Or a held snapshot
 keeps dead entries in the indexes: of claimed runs, of pruned runs, and then of every feature.
 
-The tests use the wheel's PostgreSQL and 25,000 rows; with THOROUGH=1, 100,000 and this machine's server too.
+The tests use the wheel's PostgreSQL and 25,000 rows. THOROUGH=1 adds this machine's server, and NIGHTLY=1
+has 100,000 rows.
 """
 
 import json

@@ -1,4 +1,4 @@
-"""How many cases the slowest tests try: more with THOROUGH=1, and more random ones with NIGHTLY=1."""
+"""How many cases the slowest tests try: more with THOROUGH=1, and more again with NIGHTLY=1."""
 
 import os
 from collections.abc import Iterable
@@ -8,7 +8,9 @@ IS_THOROUGH = IS_NIGHTLY or os.environ.get("THOROUGH") == "1"
 FIRST_FRESH_SEED = int(os.environ.get("SEED", 1)) * 100_000
 
 
-def size[T](usual: T, *, thorough: T) -> T:
+def size[T](usual: T, *, thorough: T, nightly: T | None = None) -> T:
+    if IS_NIGHTLY and nightly is not None:
+        return nightly
     return thorough if IS_THOROUGH else usual
 
 

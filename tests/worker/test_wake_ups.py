@@ -36,7 +36,7 @@ from tests.support.throttles import allow_notifications
 from tests.support.waiting import LONGEST, until
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
-ROUNDS = size(30, thorough=100)
+ROUNDS = size(30, thorough=50, nightly=100)
 NEVER = 3600.0
 MOMENT = 0.01
 

@@ -4,9 +4,9 @@ One scenario plays an event for all features at once, with real workers and a se
 the table checks that effects happened as often as the guarantees allow and were undone if they had to be,
 that nothing overlapped, and that the run ended without holding up others.
 
-This runs the whole table. Without the variable, it has only the main events:
+This runs the whole table:
 
-    THOROUGH=1 pytest tests/system/features_under_events
+    pytest tests/system/features_under_events
 
 This prints the workers' log and the problems of each feature under one event:
 

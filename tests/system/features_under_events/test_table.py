@@ -8,26 +8,6 @@ from functools import cache
 import pytest
 
 from tests.meta.tree import ROOT
-from tests.stages import only_if_thorough
-
-# A usual run keeps kills, crashes, deploys, cancels and retries, and the events that have found faults.
-THOROUGH_EVENTS = (
-    "delete",
-    "delete of a row",
-    "dump and restore",
-    "fork",
-    "key rotation",
-    "killed task process",
-    "lost connection",
-    "open transaction",
-    "paused name",
-    "pruning",
-    "recycling",
-    "run again",
-    "shortage of connections",
-    "TERM to every process",
-    "timeout",
-)
 
 
 @cache
@@ -42,8 +22,7 @@ def get_cells():
     assert listing.returncode == 0, listing.stderr
     for event, feature, reason_to_skip in json.loads(listing.stdout):
         marks = [pytest.mark.skip(reason=f"does not apply: {reason_to_skip}")] if reason_to_skip else []
-        if event in THOROUGH_EVENTS:
-            marks.append(only_if_thorough)
+        marks.append(pytest.mark.rotating(event))
         yield pytest.param(event, feature, marks=marks, id=f"{event}: {feature}")
 
 

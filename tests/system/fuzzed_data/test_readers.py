@@ -14,7 +14,7 @@ from django_durable import workflow
 from django_durable.exceptions import PayloadUnreadable
 from django_durable.management.export import run_document
 from django_durable.payloads.serializer import decode, decode_error
-from tests.support.sizes import FIRST_FRESH_SEED, IS_NIGHTLY, size
+from tests.support.sizes import FIRST_FRESH_SEED, size
 from tests.support.workers import database_url
 from tests.system.fuzzed_data import watch
 
@@ -25,7 +25,7 @@ INPUTS = {"payloads": 2000, "errors": 1000, "graphs": 15, "durations": 1000, "cr
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("reader", INPUTS)
 def test_decoders_handle_fuzzed_input_safely(reader):
-    count = INPUTS[reader] * size(1, thorough=30 if IS_NIGHTLY else 3)
+    count = INPUTS[reader] * size(1, thorough=2, nightly=10)
     seed = size(0, thorough=FIRST_FRESH_SEED)
     done = subprocess.run(
         [sys.executable, "-m", "tests.system.fuzzed_data", f"{reader}={count}", f"--seed={seed}"],

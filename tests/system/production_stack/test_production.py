@@ -14,7 +14,7 @@ import pytest
 from tests.support.sizes import IS_THOROUGH, size
 from tests.system.production_stack.production.deployment import TENANTS, Deployment
 
-ROUNDS = size(1, thorough=5)
+ROUNDS = size(1, thorough=2, nightly=5)
 CHECKOUTS = size(3, thorough=20)  # of each kind and tenant in a batch
 TIMEOUT = size(240, thorough=600)
 ACTIONS = {  # the atomic steps of each workflow

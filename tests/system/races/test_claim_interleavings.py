@@ -34,7 +34,7 @@ from tests.support.queue_world import HERE, QueueWorld, random_world
 from tests.support.sizes import size
 from tests.system.races.stage import PATIENCE, Stage, empty_tables
 
-WORLDS = int(os.environ.get("CLAIM_WORLDS", size(100, thorough=600)))
+WORLDS = int(os.environ.get("CLAIM_WORLDS", size(100, thorough=200, nightly=4000)))
 WORLDS_A_TEST = 50
 MAX_CLAIMERS = 3
 MAX_CLAIMS = 3  # of each: its first may find the queue held, and its second leave the keys to the peers

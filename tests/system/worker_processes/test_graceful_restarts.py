@@ -18,7 +18,7 @@ from tests.testapp.models import Ledger, Probe
 
 pytestmark = pytest.mark.slow
 
-RESTARTS = size(4, thorough=20)
+RESTARTS = size(4, thorough=8, nightly=20)
 WORKFLOWS = [sync_sequence] * 3 + [async_sequence, gathered_steps, gathered_branches]
 
 

@@ -299,20 +299,22 @@ def test_steps_do_the_same_with_instances_as_with_ids():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", range(100, size(200, thorough=3100), 100))
+@pytest.mark.parametrize("first", range(100, size(200, thorough=300, nightly=3100), 100))
 def test_steps_in_a_worker_do_the_same_with_instances_as_with_ids(first):
     compare_with_oracle(range(first, first + size(10, thorough=100)))
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", range(0, size(20, thorough=200), 20))
+@pytest.mark.parametrize("first", range(0, size(20, thorough=40, nightly=200), 20))
 def test_isolated_steps_do_the_same_with_instances_as_with_ids(first):
     compare_with_oracle(range(first, first + size(4, thorough=20)), steps=list(STEPS))
 
 
 @pytest.mark.slow
 def test_the_oracle_does_the_same_when_it_is_replayed():
-    compare_with_oracle(range(size(4, thorough=100)), steps=list(STEPS), versions=[REPLAYED_ORACLE])
+    compare_with_oracle(
+        range(size(4, thorough=20, nightly=100)), steps=list(STEPS), versions=[REPLAYED_ORACLE]
+    )
 
 
 @pytest.mark.slow
