@@ -35,6 +35,15 @@ def _check_modules(**_: Any) -> list[CheckMessage]:
     return []
 
 
+def _refuse_impossible_plan(*, using: str, plan: list[Any], **_: Any) -> None:
+    """Stop Django's `migrate` before it changes anything, if one of the migrations would refuse."""
+    from django_durable.migrations._early_releases import EarlyRelease
+
+    for migration, backwards in plan:
+        if isinstance(migration, EarlyRelease):
+            migration.check(connections[using], backwards=backwards)
+
+
 def _refuse_old_workers(*, using: str, plan: list[Any], **_: Any) -> None:
     """Stop Django's `migrate` before it changes anything, if a worker is too old for the new schema."""
     from django_durable.database import statements
@@ -158,6 +167,7 @@ class DurableConfig(AppConfig):
         register(_check_modules, checks.TAG)
         _load_eager_mode()
         setting_changed.connect(_load_eager_mode, dispatch_uid="django_durable.eager")
+        pre_migrate.connect(_refuse_impossible_plan, sender=self, dispatch_uid="django_durable.plan")
         pre_migrate.connect(_refuse_old_workers, sender=self, dispatch_uid="django_durable.workers")
         post_migrate.connect(_complete_schema, sender=self, dispatch_uid="django_durable.schema")
         post_migrate.connect(_prepare_database, sender=self, dispatch_uid="django_durable.declarations")

@@ -14,7 +14,9 @@ import pytest
 from psycopg import sql
 
 from example_project.database import database
+from tests.meta.tree import ROOT
 from tests.migrations.schema_dump import read_definitions
+from tests.releases.dumps import load
 from tests.releases.old_code import extract
 from tests.support.warm_start import WarmProcess
 
@@ -35,6 +37,7 @@ settings.configure(INSTALLED_APPS=["django_durable"], DATABASES={{"default": {da
 from django.core.management import execute_from_command_line
 execute_from_command_line(sys.argv)
 """
+TABLES = "SELECT tablename FROM pg_tables WHERE tablename ~ '^durable_'"
 _numbers = count()
 
 
@@ -96,6 +99,27 @@ class Scratch:
         assert process.returncode == 0, output
         return output
 
+    def restore(self, release: str) -> None:
+        """Load the dump of a release, without the tables of the Celery adapter."""
+        with self.connect() as connection:
+            load(ROOT / f"tests/releases/stored-{release}.sql", connection.cursor())
+            for (table,) in connection.execute(f"{TABLES} AND tablename ~ '^durable_celery_'"):
+                connection.execute(f"DROP TABLE {table} CASCADE")
+            connection.execute("DELETE FROM django_migrations WHERE app <> 'durable'")
+
+    def install(self, release: str) -> None:
+        """Create the empty tables of a release. Its dump does that much faster than its migrations."""
+        self.restore(release)
+        with self.connect() as connection:
+            tables = connection.execute(f"{TABLES} AND tablename <> 'durable_queue'")
+            connection.execute(f"TRUNCATE {', '.join(name for (name,) in tables)}")
+            connection.execute("DELETE FROM durable_queue WHERE name <> 'default'")
+
+    def read_history(self) -> list[str]:
+        with self.connect() as connection:
+            rows = connection.execute("SELECT name FROM django_migrations WHERE app = 'durable'")
+            return sorted(name for (name,) in rows)
+
     def read_schema(self) -> list[str]:
         with self.connect() as connection:
             return read_definitions(connection)
@@ -120,9 +144,15 @@ def empty() -> Iterator[Scratch]:
 
 
 @pytest.fixture
+def another() -> Iterator[Scratch]:
+    """A second database without a table."""
+    yield from _database("CREATE DATABASE {}")
+
+
+@pytest.fixture
 def unsquashed(empty: Scratch) -> Scratch:
     """A database of the first release, which can't use the squashed migration."""
-    empty.manage_with_release("0.1.0", "migrate")
+    empty.install("0.1.0")
     return empty
 
 

@@ -57,7 +57,7 @@ def test_each_function_and_trigger_is_defined_once_in_the_file_of_its_function(e
 
 @pytest.mark.slow
 def test_an_upgrade_replaces_the_functions_in_their_schema_after_the_tables_have_moved(empty):
-    empty.manage_with_release(PREVIOUS, "migrate")
+    empty.install(PREVIOUS)
     with empty.connect() as database:
         database.execute("CREATE SCHEMA private")
         for (table,) in database.execute("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"):

@@ -6,6 +6,7 @@ import psycopg
 import pytest
 
 from example_project.database import database
+from tests.releases.old_code import PREVIOUS
 
 ENQUEUE = "from tests.testapp.workflows import echo; echo.using(id='elsewhere').enqueue()"
 RUN_AND_DELAY = """
@@ -75,40 +76,43 @@ def test_concurrent_migrate_commands_leave_the_tables_intact(empty):
         assert connection.execute("SELECT count(*) FROM durable_queue").fetchone() == (1,)
 
 
-def test_a_migration_blocked_by_a_long_transaction_times_out_without_blocking_enqueues(migrated):
-    migrated.manage("migrate", "durable", "0042")
-    with migrated.connect() as reader, reader.transaction(), migrated.connect() as view:
+def test_a_migration_blocked_by_a_long_transaction_times_out_without_blocking_enqueues(empty):
+    empty.install(PREVIOUS)
+    history = empty.read_history()
+    with empty.connect() as reader, reader.transaction(), empty.connect() as view:
         reader.execute("SELECT FROM durable_workflow_status")
         view.execute("SET lock_timeout = '4s'")
-        process, log = migrated.start("migrate", "durable")
+        process, log = empty.start("migrate", "durable")
         while process.poll() is None:
             view.execute("SELECT durable_enqueue('shop.mail'), pg_sleep(0.1)")
     assert process.wait() != 0
     assert "Run migrate again" in log.read_text()
-    assert "[ ] 0043" in migrated.manage("showmigrations", "durable")
+    assert empty.read_history() == history
 
 
-def test_a_migration_succeeds_once_the_transaction_in_its_way_has_ended(migrated):
-    migrated.manage("migrate", "durable", "0042")
-    with migrated.connect() as reader, reader.transaction(), migrated.connect() as watcher:
+def test_a_migration_succeeds_once_the_transaction_in_its_way_has_ended(empty):
+    empty.install(PREVIOUS)
+    with empty.connect() as reader, reader.transaction(), empty.connect() as watcher:
         reader.execute("SELECT FROM durable_workflow_status")
-        process, log = migrated.start("migrate", "durable")
+        process, log = empty.start("migrate", "durable")
         for is_waiting in (True, False):  # One attempt begins, and fails.
             while watcher.execute(IS_WAITING).fetchone()[0] != is_waiting:
                 assert process.poll() is None, log.read_text()
     assert process.wait() == 0, log.read_text()
 
 
-def test_migrate_extends_the_existing_privileges_of_a_role_to_new_tables(migrated):
-    migrated.manage("migrate", "durable", "0016")
-    role = f"{migrated.name}_application"
-    with migrated.connect() as connection:
+def test_migrate_extends_the_existing_privileges_of_a_role_to_new_tables(empty):
+    empty.install("0.2.0")
+    role = f"{empty.name}_application"
+    with empty.connect() as connection:
         connection.execute(f"CREATE ROLE {role}")
         try:
             connection.execute(f"GRANT SELECT, INSERT ON ALL TABLES IN SCHEMA public TO {role}")
             connection.execute(f"GRANT USAGE ON ALL SEQUENCES IN SCHEMA public TO {role}")
-            migrated.manage("migrate", "durable")
+            empty.manage("migrate", "durable")
             connection.execute(f"SET ROLE {role}")
+            for table in "limit_hold", "lost_worker", "rate_waiter", "submission", "turn", "undo":
+                connection.execute(f"SELECT FROM durable_{table}")
             connection.execute("SELECT durable_enqueue('shop.mail', deduplication_id => 'digest')")
             with pytest.raises(psycopg.errors.InsufficientPrivilege):
                 connection.execute("DELETE FROM durable_turn")
@@ -118,7 +122,7 @@ def test_migrate_extends_the_existing_privileges_of_a_role_to_new_tables(migrate
 
 def test_an_upgrade_works_after_the_default_schema_and_default_privileges_have_changed(empty):
     """Since the installation, the owner has got a schema, and has taken new functions away from PUBLIC."""
-    empty.manage_with_release("0.3.0", "migrate")
+    empty.install("0.3.0")
     with empty.connect() as connection:
         connection.execute("CREATE SCHEMA AUTHORIZATION CURRENT_USER")
         connection.execute("ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC")

@@ -33,7 +33,7 @@ def running_worker(scratch, release):
 
 @pytest.mark.parametrize("release", usually_only([TOO_OLD[0], TOO_OLD[-1]], TOO_OLD))
 def test_migrate_changes_nothing_until_an_old_worker_has_stopped(empty, migrated, release):
-    empty.manage_with_release(release, "migrate")
+    empty.install(release)
     schema = empty.read_schema()
     with running_worker(empty, release) as worker:
         process, log = empty.start("migrate", "durable")
@@ -46,7 +46,7 @@ def test_migrate_changes_nothing_until_an_old_worker_has_stopped(empty, migrated
 
 
 def test_a_killed_worker_holds_up_migrate_only_until_its_lease_has_expired(empty):
-    empty.manage_with_release(TOO_OLD[-1], "migrate")
+    empty.install(TOO_OLD[-1])
     with running_worker(empty, TOO_OLD[-1]) as worker:
         worker.kill()
     with pytest.raises(AssertionError, match="until its lease has expired"):
@@ -69,7 +69,7 @@ def test_an_old_worker_that_starts_after_the_migration_is_refused_and_claims_not
 
 
 def test_an_old_worker_that_was_frozen_during_the_migration_cannot_renew_its_lease(empty):
-    empty.manage_with_release(TOO_OLD[-1], "migrate")
+    empty.install(TOO_OLD[-1])
     with running_worker(empty, TOO_OLD[-1]) as worker, empty.connect() as connection:
         with connection.transaction():  # Otherwise, the worker could be frozen while it holds a lock.
             connection.execute("LOCK TABLE durable_workflow_status, durable_executor")
@@ -95,7 +95,7 @@ def test_only_workers_of_the_previous_format_or_later_can_register():
 
 @pytest.mark.parametrize("release", [TOO_OLD[-1], PREVIOUS])
 def test_a_fixture_of_a_release_loads_with_its_runs_and_its_workers(empty, migrated, tmp_path, release):
-    empty.manage_with_release(release, "migrate")
+    empty.install(release)
     with running_worker(empty, release) as worker:
         worker.kill()
     with empty.connect() as connection:

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import count
 from pathlib import Path
+from typing import Any
 
 import psycopg
 import pytest
@@ -53,12 +54,16 @@ def new_database(template: str = "template1") -> Iterator[str]:
         _administer("DROP DATABASE {} WITH (FORCE)", name)
 
 
+def load(dump: Path, cursor: Any) -> None:
+    cursor.execute(dump.read_text())
+    cursor.execute(f"SET search_path TO public; {NEW_SERVER}")
+    cursor.execute("DELETE FROM django_migrations WHERE app NOT LIKE 'durable%'")
+
+
 @contextmanager
 def restored(dump: Path) -> Iterator[str]:
     """Use a new database with the contents of a dump. It has not been migrated yet."""
     with new_database() as name:
         with connection.cursor() as cursor:
-            cursor.execute(dump.read_text())
-            cursor.execute(f"SET search_path TO public; {NEW_SERVER}")
-            cursor.execute("DELETE FROM django_migrations WHERE app NOT LIKE 'durable%'")
+            load(dump, cursor)
         yield name

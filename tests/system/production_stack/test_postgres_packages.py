@@ -1,7 +1,9 @@
 """The API, the admin and a worker work beside packages that wrap Django's cursor or replace its backend."""
 
+import psycopg
 import pytest
 
+from tests.releases.dumps import DUMPS, load
 from tests.stages import thorough_cases
 from tests.system.production_stack.servers import Postgres
 
@@ -207,14 +209,16 @@ def test_the_zero_downtime_backend_builds_the_same_schema_as_djangos(cleanup, po
     usual = Postgres()
     cleanup.callback(usual.close)
     expected = usual.create().query(SCHEMA)
-    statements = project.manage("sqlmigrate", "durable", "0012")
+    statements = project.manage("sqlmigrate", "durable", "0043")
     project.write("settings.py", ZERO_DOWNTIME)
     project.write("settings.py", "ZERO_DOWNTIME_MIGRATIONS_RAISE_FOR_UNSAFE = True")
 
     project.manage("migrate")
     assert postgres.query(SCHEMA) == expected
 
-    project.manage("migrate", "durable", "0002")
-    project.manage("migrate")  # This applies each migration, as an upgrade does, and not the squashed one.
-    assert postgres.query(SCHEMA) == expected
-    assert project.manage("sqlmigrate", "durable", "0012") == statements
+    postgres.query("CREATE DATABASE early")
+    with psycopg.connect(postgres.url(dbname="early")) as connection:
+        load(DUMPS[0], connection.cursor())
+    project.manage("migrate", DATABASE_URL=postgres.url(dbname="early"))
+    assert postgres.query(SCHEMA, dbname="early") == expected
+    assert project.manage("sqlmigrate", "durable", "0043") == statements

@@ -42,8 +42,7 @@ def test_the_warning_about_missing_connections_accounts_for_those_used_by_other_
 @pytest.mark.parametrize("migrated", [False])
 def test_a_migration_that_timed_out_while_building_an_index_can_be_repeated(postgres, project):
     invalid = "SELECT count(*) FROM pg_index WHERE NOT indisvalid"
-    project.manage("migrate", "durable")  # Django reaches a replaced migration only by going back.
-    project.manage("migrate", "durable", "0008")
+    project.manage("migrate", "durable", "0037")
     postgres.set("lock_timeout", "200ms")
     with psycopg.connect(postgres.url()) as report:
         report.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT 1")
@@ -51,14 +50,14 @@ def test_a_migration_that_timed_out_while_building_an_index_can_be_repeated(post
     assert postgres.value(invalid) == 1
     postgres.set("lock_timeout", "0")
 
-    project.manage("migrate", "durable", "0009")
+    project.manage("migrate", "durable", "0038")
     assert postgres.value(invalid) == 0
 
     # As if the deploy had been stopped after the last index was finished.
-    index = postgres.value("SELECT 'durable_failed'::regclass::oid")
-    project.manage("migrate", "durable", "0008", "--fake")
+    index = postgres.value("SELECT 'durable_wake_by_rank'::regclass::oid")
+    project.manage("migrate", "durable", "0037", "--fake")
     project.manage("migrate")
-    assert postgres.value("SELECT 'durable_failed'::regclass::oid") == index
+    assert postgres.value("SELECT 'durable_wake_by_rank'::regclass::oid") == index
 
 
 def test_a_worker_runs_without_access_to_server_start_time_and_session_views(postgres, shop):

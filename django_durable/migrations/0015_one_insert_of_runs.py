@@ -1,9 +1,0 @@
-from django.db import migrations
-
-
-class Migration(migrations.Migration):
-    """This changed only functions or triggers, which a later migration installs."""
-
-    dependencies = [
-        ("durable", "0014_rights_of_commands"),
-    ]
