@@ -136,9 +136,3 @@ def test_an_invalid_declaration_fails_the_checks_and_stops_a_worker(declare, lim
     assert f"DURABLE['LIMITS'][{next(iter(limits))!r}]" in str(refused.value)
     assert [(fault.id, fault.msg) for fault in check_settings()] == [("durable.E003", str(refused.value))]
     assert not Limit.objects.exists()
-
-
-def test_the_previous_release_can_insert_a_limit():
-    with connection.cursor() as cursor:
-        cursor.execute("INSERT INTO durable_limit (key, max_running, pattern) VALUES ('old', 1, false)")
-    assert Limit.objects.set("old", concurrency=2).max_running == 2

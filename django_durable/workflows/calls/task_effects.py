@@ -9,22 +9,18 @@ import secrets
 import threading
 from collections import Counter
 from collections.abc import Sequence
-from contextlib import suppress
 from weakref import WeakKeyDictionary
 
 from django.db import transaction
 from django.db.models.functions import Now
 
-from django_durable.core import formats
-from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.record_names import SALT_STREAM, TASK_STEP
-from django_durable.exceptions import NotSerializable, Superseded
+from django_durable.exceptions import NotSerializable
 from django_durable.models import StreamEntry
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
 from django_durable.runs.fingerprints import dump_call, hash_text, normalize_rows
 from django_durable.runs.tenant_keys import find_tenant
-from django_durable.runs.writes import Change
 from django_durable.workflows.replay.old_tasks import EarlierCalls
 from django_durable.workflows.runtime.context import WorkflowContext
 
@@ -100,18 +96,10 @@ class TaskEffects:
             defaults={"step": TASK_STEP, "value": value, "serialization": tag, "written_at": Now()},
         )
         self._salt = serializer.decode(str(entry.value), entry.serialization)
-        transaction.on_commit(self._require_format, using=using)
+        transaction.on_commit(self._note_commit, using=using)
 
-    def _require_format(self) -> None:
-        """Keep the task from the workers of 0.11.0, which would repeat its effects."""
-        if self._is_salt_committed:
-            return
+    def _note_commit(self) -> None:
         self._is_salt_committed = True
-        headers = json.dumps({FORMAT_HEADER: formats.current()})
-        with suppress(Superseded):  # In a test's transaction, this is called after the attempt has ended.
-            self._journal.commit(
-                Change(self._journal.run.fence, "update_added_headers", {"headers": headers})
-            )
 
 
 def _dump(call: Call) -> str | None:

@@ -123,14 +123,6 @@ def hand_out():
     return releases
 
 
-@workflow(name="mixed.queries")
-def queries():
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT 1")
-    recv()
-    return book("queried")
-
-
 @workflow(name="mixed.waits")
 def waits():
     recv()

@@ -151,35 +151,34 @@ def test_an_interrupted_task_fails_and_can_be_retried_manually(shop, server, sta
     assert shop.count_starts()["held"] == 2
 
 
+def start_this_release(shop):
+    return shop.worker("--slots=1")
+
+
 def start_previous_release(shop):
     path = os.pathsep.join([str(old_code.extract(old_code.PREVIOUS)), shop.environment["PYTHONPATH"]])
     return shop.worker("--slots=1", PYTHONPATH=path)
 
 
-def test_a_worker_of_the_previous_release_does_not_repeat_an_interrupted_task(shop, statuses):
+@pytest.mark.parametrize(
+    ("start_first", "start_second"),
+    [(start_this_release, start_previous_release), (start_previous_release, start_this_release)],
+    ids=["back", "forward"],
+)
+def test_a_task_that_was_interrupted_under_one_release_is_not_repeated_by_the_other(
+    shop, statuses, start_first, start_second
+):
     shop.send("charge", "held", "queued")
-    worker = shop.worker("--slots=1")
+    worker = start_first(shop)
     worker.until(shop.list_starts)
     worker.kill()
     shop.write("go", "")
-    old = start_previous_release(shop)
-    old.until(lambda: statuses() == {"held": "DELAYED", "queued": "SUCCESS"})
-    worker = shop.worker("--slots=1")
-    worker.until(lambda: statuses()["held"] == "ERROR")
-    assert (worker.stop(), shop.count_starts()["held"]) == (0, 1)
+    worker = start_second(shop)
+    worker.until(lambda: statuses() == {"held": "ERROR", "queued": "SUCCESS"})
+    assert shop.count_starts() == {"held": 1, "queued": 1}
 
-    shop.manage("durable_runs", "retry", "held")  # as after a rollback
-    old.until(lambda: statuses()["held"] == "SUCCESS")
-
-
-def test_a_task_that_the_previous_release_has_begun_is_repeated_as_it_promised(shop, statuses):
-    shop.send("charge", "held", "queued")
-    old = start_previous_release(shop)
-    old.until(shop.list_starts)
-    old.kill()
-    shop.write("go", "")
-    shop.worker("--slots=1").until(lambda: statuses() == {"held": "SUCCESS", "queued": "SUCCESS"})
-    assert shop.count_starts() == {"held": 2, "queued": 1}
+    shop.manage("durable_runs", "retry", "held")
+    worker.until(lambda: statuses()["held"] == "SUCCESS")
 
 
 @pytest.mark.parametrize("pool", ["prefork", *thorough_cases("threads")])

@@ -37,7 +37,7 @@ def refuses_repeats(task: Any) -> bool:
 
 def acknowledge() -> None:
     """Mark that the current attempt begins."""
-    integration.mark_as_begun(**_require_format())
+    integration.mark_as_begun()
 
 
 def try_to_acknowledge(attempt: Attempt, revocation: str, key: str | None) -> bool:
@@ -49,7 +49,7 @@ def try_to_acknowledge(attempt: Attempt, revocation: str, key: str | None) -> bo
     run, using = context.run, context.using
     if get_results_alias() != using:
         return False
-    mark = integration.build_mark() | _require_format() | {integration.BEGUN_BY_HEADER: token_hex(8)}
+    mark = integration.build_mark() | {integration.BEGUN_BY_HEADER: token_hex(8)}
     params = {
         "id": run.id,
         "token": run.token,
@@ -63,14 +63,6 @@ def try_to_acknowledge(attempt: Attempt, revocation: str, key: str | None) -> bo
         has_state = rows[0][0]
         attempt.missing_key = None if has_state else key
     return bool(rows)
-
-
-def _require_format() -> dict[str, object]:
-    """Return the headers that keep an interrupted run from workers of 0.11.0, which would ignore its mark."""
-    required = integration.formats.current()
-    if json.loads(integration.get_run_context().run.headers).get(integration.FORMAT_HEADER) == required:
-        return {}
-    return {integration.FORMAT_HEADER: required, integration.MARK_FORMAT_HEADER: True}
 
 
 def is_forbidden(task: Any) -> bool:

@@ -12,7 +12,7 @@ WITH ended AS MATERIALIZED (
     WHERE given.id <> ALL({{skipped}})
 ), written AS (
     UPDATE durable_workflow_status AS w
-    SET status = ended.status, output = ended.output, error = ended.error, headers = {{headers_after_attempt}},
+    SET status = ended.status, output = ended.output, error = ended.error,
         started_at = {{start_of_code ended.seconds}}, completed_at = clock_timestamp(), updated_at = clock_timestamp(),
         attempt = w.attempt + (ended.status = 'ERROR')::int, claim_seq = NULL, {{freed_deduplication_id}},
         {{unclaimed_columns}}

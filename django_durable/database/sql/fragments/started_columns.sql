@@ -4,7 +4,7 @@ status = 'PENDING', claim_token = %(token)s, cancelled_claim = NULL, executor_id
     deadline = least(w.deadline, clock_timestamp() + make_interval(secs => extract(epoch FROM w.timeout)::float8)),
     app_version = coalesce(w.app_version, %(version)s),
     deadline_before_claim = w.deadline, version_before_claim = w.app_version,
-    -- A worker of 0.11.0 doesn't set this, so the runs that it begins during an upgrade stay lenient too.
+    -- A run that a release before 0.12.0 has begun stays lenient.
     is_strict = w.is_strict OR (
         w.last_executor IS NULL AND w.status <> 'WAITING'
         AND (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = w.id LIMIT 1) IS NULL

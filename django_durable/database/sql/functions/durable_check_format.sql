@@ -35,7 +35,7 @@ BEGIN
 END
 $$;
 
--- Every worker has at least format 11, so stored runs with a lower `min_format` need no check.
+-- Every worker has at least format 12, so stored runs with a lower `min_format` need no check.
 CREATE OR REPLACE TRIGGER durable_check_format BEFORE UPDATE OF claim_token ON durable_workflow_status
-FOR EACH ROW WHEN (OLD.claim_token IS NULL AND NEW.claim_token IS NOT NULL AND OLD.headers -> 'min_format' > '11')
+FOR EACH ROW WHEN (OLD.claim_token IS NULL AND NEW.claim_token IS NOT NULL AND OLD.headers -> 'min_format' > '12')
 EXECUTE FUNCTION durable_check_format();

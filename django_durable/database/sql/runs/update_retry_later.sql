@@ -7,7 +7,7 @@ SET status = 'DELAYED', delay_until = clock_timestamp() + %(delay)s::interval, u
     seq = CASE WHEN %(keeps_position)s THEN w.seq END, attempt = w.attempt + %(failures)s,
     claims = greatest(w.claims - %(forgiven)s, 0), claim_seq = NULL, started_at = NULL, error = %(error)s,
     failed_attempts = CASE WHEN %(failures)s > 0 THEN {{failed_attempts}} ELSE w.failed_attempts END,
-    headers = CASE WHEN %(may_begin_again)s THEN {{headers_after_attempt}} - 'begun' ELSE w.headers END,
+    headers = CASE WHEN %(may_begin_again)s THEN w.headers - 'begun' ELSE w.headers END,
     {{unclaimed_columns}}, {{restored_if_unstarted}}, {{expiry_if_never_begun}}
 FROM (VALUES (%(seconds)s::float8)) AS execution (seconds)
 WHERE w.id = %(id)s AND w.claim_token = %(token)s AND w.id <> ALL({{skipped}})
