@@ -30,7 +30,7 @@ from django_durable.payloads.errors import summary
 from django_durable.payloads.lazy_instances import seal_here
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
-from django_durable.registry import Isolation
+from django_durable.registry import Isolation, get_signature
 from django_durable.runs.caller_context import omitting_locale
 from django_durable.workflows.current_run import (
     default_locale,

@@ -6,6 +6,7 @@ import math
 import re
 import shlex
 import typing
+from annotationlib import Format
 from collections import Counter, abc
 from collections.abc import Callable
 from contextlib import suppress
@@ -31,7 +32,6 @@ from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.management.arguments import parse_value
 from django_durable.payloads.row_keys import build_row_keys, parse_row_key
-from django_durable.registry import get_signature
 
 PYTHON_CONSTANTS = {"True": "true", "False": "false", "None": "null"}
 
@@ -71,7 +71,7 @@ READERS: dict[Any, Callable[[str], Any]] = {
 
 def find_annotation(function: Callable[..., Any], name: str) -> Any:
     """Return the type of a keyword argument, or `Any` if it has none."""
-    parameters = get_signature(function).parameters
+    parameters = inspect.signature(function, annotation_format=Format.FORWARDREF).parameters
     rest = next((each for each in parameters.values() if each.kind is each.VAR_KEYWORD), None)
     parameter = parameters.get(name, rest)
     if parameter is None or parameter.annotation is parameter.empty:
@@ -199,9 +199,10 @@ def _convert_dict(kind: Any, parts: tuple[Any, ...], values: dict[str, Any]) -> 
             if get_origin(marked[name]) is not typing.NotRequired:  # Python overlooks this in a string.
                 raise InvalidOption(f"{kind.__name__} needs the key {name!r}")
         return kind(**{name: convert(each, hints.get(name, Any)) for name, each in values.items()})
-    if kind in (dict, abc.Mapping, abc.MutableMapping):
+    if kind in (dict, frozendict, abc.Mapping, abc.MutableMapping):
         of_keys, of_values = parts or (Any, Any)
-        return {convert(key, of_keys): convert(each, of_values) for key, each in values.items()}
+        items = {convert(key, of_keys): convert(each, of_values) for key, each in values.items()}
+        return frozendict(items) if kind is frozendict else items
     return None
 
 

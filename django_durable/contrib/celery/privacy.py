@@ -3,8 +3,7 @@
 import ast
 import json
 from collections.abc import Sequence
-from functools import cache
-from inspect import Parameter, signature
+from inspect import Parameter
 from typing import Any
 
 from celery.backends.base import DisabledBackend
@@ -45,7 +44,7 @@ class CeleryAdapter:
 
     def list_parameters(self, workflow: str) -> list[Parameter] | None:
         task = get_app().tasks.get(workflow)
-        return None if task is None else _list_parameters(task.run)
+        return None if task is None else [*integration.get_signature(task.run).parameters.values()]
 
     def unwrap(self, kwargs: Any) -> PlainCall | None:
         if (message := _parse_message(kwargs)) is None:
@@ -115,11 +114,6 @@ class CeleryAdapter:
 
 
 adapter = CeleryAdapter()
-
-
-@cache
-def _list_parameters(function: Any) -> list[Parameter]:
-    return list(signature(function).parameters.values())
 
 
 def _parse_message(kwargs: Any) -> Message | None:
