@@ -57,6 +57,8 @@ def _list_members(value: Any, *, is_open: bool) -> Iterable[Any]:
             return ()
     if issubclass(kind, dict):
         return [*dict.keys(value), *dict.values(value)]
+    if issubclass(kind, frozendict):
+        return [*frozendict.keys(value), *frozendict.values(value)]
     for container in (list, tuple, set, frozenset, deque, DICT_VALUES):
         if issubclass(kind, container):
             return [*container.__iter__(value)]

@@ -20,7 +20,8 @@ from django_durable.payloads.error_classes import NotStored
 from django_durable.payloads.pydantic_models import is_model
 
 SIGN = MASKED.removeprefix(HIDDEN)  # Quoting changes the asterisks.
-CONTAINERS = (dict, list, tuple, set, frozenset)
+DICTS: tuple[Any, ...] = (dict, frozendict)
+CONTAINERS = (*DICTS, list, tuple, set, frozenset)
 NOT_DATA = (BaseException, Model, type, ModuleType, FunctionType, GeneratorType, CoroutineType)
 OBJECT_DEPTH = 3  # This reaches the headers of a request, but not everything that a client refers to.
 
@@ -73,7 +74,8 @@ def _iter_texts(value: Any) -> Iterator[str]:
         elif id(each) not in seen and depth <= OBJECT_DEPTH and _may_hold_mask(each):
             seen.add(id(each))
             is_object = not (issubclass(kind, CONTAINERS) or is_dataclass(kind) or is_model(kind))
-            members = [*gc.get_referents(each), *(dict.keys(each) if issubclass(kind, dict) else ())]
+            keys = [key for base in DICTS if issubclass(kind, base) for key in base.keys(each)]
+            members = [*gc.get_referents(each), *keys]
             todo += [(member, depth + is_object) for member in members]
 
 

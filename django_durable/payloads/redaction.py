@@ -11,6 +11,8 @@ from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
 from django_durable.payloads.errors import Failure
+from django_durable.payloads.supported_types import FROZENDICT
+from django_durable.payloads.values import DATA, MARK
 
 HIDDEN = "•••"
 
@@ -35,16 +37,24 @@ def redacted(value: Any, workflow: str, what: str, step: str | None = None) -> A
 
 def call_redaction(value: Any, workflow: str, what: str, step: str | None = None) -> Any:
     redact = import_string(str(settings().redact))
-    return redact(_parse_agent_parts(value), workflow=workflow, what=what, step=step)
+    return _thaw(redact(_expose_fields(value), workflow=workflow, what=what, step=step))
 
 
-def _parse_agent_parts(value: Any) -> Any:
-    """Parse the JSON that pydantic-ai's messages hold as text, so that its fields can be found by name."""
+def _thaw(value: Any) -> Any:
+    if isinstance(value, dict | frozendict):
+        return {key: _thaw(each) for key, each in value.items()}
+    return [_thaw(each) for each in value] if isinstance(value, list) else value
+
+
+def _expose_fields(value: Any) -> Any:
+    """Unwrap frozendicts and parse the JSON in pydantic-ai's messages, so that fields are found by name."""
     if isinstance(value, list):
-        return [_parse_agent_parts(each) for each in value]
+        return [_expose_fields(each) for each in value]
     if not isinstance(value, dict):
         return value
-    parsed = {key: _parse_agent_parts(each) for key, each in value.items()}
+    if value.get(MARK) == FROZENDICT.tag:
+        return _expose_fields(value.get(DATA))
+    parsed = {key: _expose_fields(each) for key, each in value.items()}
     if "part_kind" in value or "part_delta_kind" in value:
         for key in ("args", "content"):
             if isinstance(text := value.get(key), str) and text.lstrip().startswith(("{", "[")):

@@ -1,8 +1,8 @@
 """Serializes arguments and results. Each row names the serializer that wrote it.
 
 The default, `json_serializer`, restores each value with its original type. Besides JSON's own types, it
-supports datetime, date, time, timedelta, Decimal, UUID, bytes, bytearray, tuple, set, frozenset, enum
-members, dataclass instances, named tuples, paths, pydantic's models and URLs, and the types added by
+supports datetime, date, time, timedelta, Decimal, UUID, bytes, bytearray, tuple, set, frozenset, frozendict,
+enum members, dataclass instances, named tuples, paths, pydantic's models and URLs, and the types added by
 `register_codec`. These are stored with a tag. Any object with the key "$" is read as a tagged value, even in
 JSON that another program wrote.
 
@@ -28,7 +28,7 @@ from django_durable.payloads import supported_types, values
 from django_durable.payloads.classes import type_name
 from django_durable.payloads.configured import Serializer as Serializer
 from django_durable.payloads.configured import own as own
-from django_durable.payloads.errors import describe, restore, unseal
+from django_durable.payloads.errors import Purpose, describe, restore, unseal
 from django_durable.payloads.values import ROOT, UNREADABLE, from_json, to_json
 
 NATIVE = "json"
@@ -236,6 +236,6 @@ encode_error = describe
 def decode_error(text: str, *, in_body: bool = False) -> BaseException:
     """Rebuild a stored error. Raise PayloadUnreadable if the project's serializer can't decode it.
 
-    This differs from `restore()`, which returns a placeholder for an error that can't be decoded.
+    Pass `in_body=True` if a workflow function may catch the error. A missing class then raises that too.
     """
-    return restore(unseal(text), in_body=in_body)
+    return restore(unseal(text), Purpose.CATCH if in_body else Purpose.SHOW)

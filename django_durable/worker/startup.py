@@ -200,7 +200,7 @@ def _find_connection_limits(using: str) -> list[tuple[int, str]]:
             # This query's connection is closed before the worker starts.
             limits.append((int(left) + 1, "the limit of the role, the database or the server"))
     if pool := connections[using].settings_dict["OPTIONS"].get("pool"):
-        sizes = pool if isinstance(pool, dict) else {}
+        sizes = pool if isinstance(pool, dict | frozendict) else {}
         max_size = sizes.get("max_size") or sizes.get("min_size", DEFAULT_POOL_SIZE)
         limits.append((max_size, "max_size of the pool"))
     return limits

@@ -40,8 +40,21 @@ def red(module):
         ("late", {"late.py": "from late_new import Colour\n", "late_new.py": ENUM}),
         ("late.types", {"late/__init__.py": "", "late/types.py": ENUM}),
         ("late.domain.types", {"late/domain/types.py": ENUM}),
+        ("late", {"late.py": "lazy from late_new import Colour\n", "late_new.py": ENUM}),
+        ("late.types", {"late/__init__.py": ACTS, "late/types.py": ENUM + ACTS}),
+        ("late", {"late/__init__.py": f"from .types import *\n{ACTS}", "late/types.py": ENUM}),
     ],
-    ids=["module", "guarded", "functional", "moved", "package", "namespace"],
+    ids=[
+        "module",
+        "guarded",
+        "functional",
+        "moved",
+        "package",
+        "namespace",
+        "moved lazily",
+        "library",
+        "re-exported",
+    ],
 )
 def test_decoding_imports_a_class_from_outside_the_installed_apps(project, module, files):
     project(files)
@@ -56,19 +69,29 @@ def test_decoding_imports_a_class_from_outside_the_installed_apps(project, modul
         ("late", {"late.py": "from os import getpid as Colour\npid = Colour()\n"}),
         ("late", {"late.py": "class Colour: ...\nprinted = print('running')\n"}),
         ("late.types", {"late.py": ACTS}),
-        ("late.types", {"late/__init__.py": ACTS, "late/types.py": ENUM}),
         ("late.script", {"late/script.py": ENUM + ACTS}),
         ("late.__main__", {"late/__init__.py": "", "late/__main__.py": ENUM}),
     ],
-    ids=["script", "with the class", "imported name", "no base", "as a package", "parent", "folder", "main"],
+    ids=["script", "with the class", "imported name", "no base", "as a package", "folder", "main"],
 )
 def test_decoding_never_imports_a_script(project, module, files):
     project(files)
     with pytest.raises(PayloadUnreadable, match="import"):
         red(module)
-    record = {"type": f"{module}:Colour", "bases": [f"{module}:Colour"], "message": ""}
-    decode_error(json.dumps(record), in_body=True)
+    record = {"type": f"{module}:Colour", "bases": [f"{module}:Colour"], "args": "[]", "state": {}}
+    decode_error(json.dumps(record))
+    with pytest.raises(PayloadUnreadable, match="import"):
+        decode_error(json.dumps(record), in_body=True)
     assert "late" not in sys.modules
+
+
+@pytest.mark.parametrize(
+    "source", ["lazy import late", "lazy from late import Colour", "def paint():\n    import os, late"]
+)
+def test_a_module_that_loaded_code_would_import_is_not_a_script(project, source):
+    project({"late.py": ENUM + ACTS, "late_user.py": source})
+    __import__("late_user")
+    assert red("late").name == "RED"
 
 
 def test_a_submodule_of_a_loaded_package_is_imported_only_if_it_defines_the_class(project):

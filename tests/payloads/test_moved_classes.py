@@ -30,7 +30,7 @@ STORED = {
 
 @pytest.mark.parametrize(("module", "kind"), STORED.items())
 def test_a_class_is_found_under_its_stored_path(module, kind):
-    assert find_class(f"django_durable.{module}:{kind.__name__}", importing=True) is kind
+    assert find_class(f"django_durable.{module}:{kind.__name__}") is kind
 
 
 @pytest.mark.parametrize("module", ["django_durable.core.states", "django_durable.statuses"])

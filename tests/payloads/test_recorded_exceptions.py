@@ -28,6 +28,7 @@ from django_durable.payloads.errors import (
     SIZE_BUDGET,
     TRACEBACK,
     Failure,
+    Purpose,
     describe,
     restore,
     summary,
@@ -169,26 +170,24 @@ def test_exit_exceptions_are_restored_as_step_failed_outside_a_workflow(error):
     ids=repr,
 )
 def test_exit_exceptions_are_restored_with_their_own_type_in_a_workflow(error):
-    back = restore(describe(error), in_body=True)
+    back = restore(describe(error), Purpose.CATCH)
     assert (type(back), repr(back)) == (type(error), repr(error))
 
 
 def test_an_exception_of_class_fail_is_restored_as_step_failed_even_in_a_workflow():
-    assert type(restore(describe(Fail("enough")), in_body=True)) is StepFailed
+    assert type(restore(describe(Fail("enough")), Purpose.CATCH)) is StepFailed
 
 
-def test_restoring_an_error_from_an_unloaded_module_gives_step_failed_without_importing_it(
-    monkeypatch, tmp_path
-):
+def test_restoring_an_error_from_an_unloaded_module_imports_it(monkeypatch, tmp_path):
     (tmp_path / "late_errors.py").write_text("class Late(Exception):\n    pass\n")
     monkeypatch.syspath_prepend(tmp_path)
     late_errors = importlib.import_module("late_errors")
     text = describe(late_errors.Late("why"))
     assert type(restore(text)) is late_errors.Late
     monkeypatch.delitem(sys.modules, "late_errors")
-    assert plain(restore(text)) == plain(StepFailed("late_errors.Late", "why", summary(text).traceback))
     assert summary(text)[:2] == ("late_errors.Late", "why")
     assert "late_errors" not in sys.modules
+    assert type(restore(text)) is sys.modules["late_errors"].Late
 
 
 @pytest.mark.parametrize(

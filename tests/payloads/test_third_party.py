@@ -10,11 +10,11 @@ import pytest
 
 from django_durable import json_serializer, register_exception
 from django_durable.exceptions import PayloadUnreadable
-from django_durable.payloads.errors import describe, restore
+from django_durable.payloads.errors import Purpose, describe, restore
 
 
 def again(error: BaseException) -> Any:
-    return restore(describe(error), in_body=True)
+    return restore(describe(error), Purpose.CATCH)
 
 
 def provoked(call, *args, **kwargs):
@@ -97,7 +97,7 @@ def test_a_restored_botocore_error_matches_the_exception_class_of_a_newly_create
     response = {"Error": {"Code": "NoSuchKey", "Message": "gone"}}
     text = describe(client().exceptions.NoSuchKey(response, "GetObject"))
     fresh = client()  # whose classes are made only when they are asked for
-    back = restore(text, in_body=True)
+    back = restore(text, Purpose.CATCH)
     assert isinstance(back, fresh.exceptions.NoSuchKey)
     assert isinstance(back, botocore.exceptions.ClientError)
     assert (back.response, back.operation_name) == (response, "GetObject")

@@ -26,6 +26,8 @@ class Containers:
                 todo += copy.values() if isinstance(copy, dict) else copy
             elif kind is tuple:
                 todo += value
+            elif kind is frozendict:
+                todo += value.values()
             elif is_dataclass(kind):
                 todo.append(getattr(value, "__dict__", None))
 

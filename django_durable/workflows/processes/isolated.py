@@ -31,7 +31,7 @@ from django_durable.database.reuse import close_all, close_spare_connections, re
 from django_durable.database.schemas import run_tenant
 from django_durable.database.shortages import get_oldest_request, requesting_connection
 from django_durable.instrumentation import capture_trace
-from django_durable.payloads import serializer
+from django_durable.payloads.errors import Purpose, restore, unseal
 from django_durable.payloads.model_references import ReferencePickler
 from django_durable.registry import REUSE, Call, Limits, StepDeclaration
 from django_durable.workflows.faults import Fault, blame_process, report_outage
@@ -191,9 +191,9 @@ def _unpack(target: Target, ending: ProcessEnding) -> Any:
             logins.adopt_lockout(exception)
         raise exception
     if result.error is not None:
-        error = serializer.decode_error(result.error, in_body=True)
+        error = restore(unseal(result.error), Purpose.RECORD)
         if result.outage is not None:
-            report_outage(error, serializer.decode_error(result.outage, in_body=True))
+            report_outage(error, restore(unseal(result.outage), Purpose.RECORD))
         raise error
     return result.value
 

@@ -213,7 +213,8 @@ def _dump(value: object) -> str:
 
 def _encode(record: logging.LogRecord) -> dict[str, Any]:
     fields = vars(record) | {"exc_info": None}
-    if record.args or not isinstance(record.msg, dict):  # Structured loggers pass a dict to their formatter.
+    # Structured loggers pass a dict to their formatter.
+    if record.args or not isinstance(record.msg, dict | frozendict):
         fields |= _encode_message(record)
     if record.exc_info and record.exc_info[1] is not None:
         fields["exc_info"] = serializer.encode_error(record.exc_info[1])
