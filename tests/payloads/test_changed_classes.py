@@ -56,7 +56,7 @@ def check_waits_for_repair(run, monkeypatch):
         drain(raise_errors=False)
         assert (run.status, SEEN) == (Status.DELAYED, [])
         assert "keep it importable under its old name" in WorkflowStatus.objects.get(pk=run.id).error
-    control.resume(run.id)
+    control.set_delay(run.id, delay=0)
     drain()
     assert (run.status, set(SEEN)) == (Status.SUCCESS, {"QuotaError"})
 

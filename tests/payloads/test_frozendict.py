@@ -79,6 +79,10 @@ def test_it_is_redacted_and_shown_as_a_dict(settings):
 
 @pytest.mark.django_db
 def test_a_run_with_one_in_its_arguments_is_kept_from_older_workers():
-    runs = [sell.enqueue(ORDER), *sell.enqueue_many([((), frozendict(order=ORDER))]), sell.enqueue(dict(ORDER))]
+    runs = [
+        sell.enqueue(ORDER),
+        *sell.enqueue_many([((), frozendict(order=ORDER))]),
+        sell.enqueue(dict(ORDER)),
+    ]
     required = [WorkflowStatus.objects.get(pk=run.id).headers.get("min_format") for run in runs]
     assert required == [formats.current(), formats.current(), None]

@@ -12,7 +12,7 @@ import pytest
 
 from django_durable.exceptions import InvalidOption, NotSerializable, PayloadUnreadable
 from django_durable.payloads import classes, supported_types
-from django_durable.payloads.classes import find_class, format_path, get_class_path, is_importable, type_name
+from django_durable.payloads.classes import format_path, get_class_path, is_importable, type_name
 from django_durable.payloads.serializer import decode, encode, json_serializer
 from django_durable.payloads.supported_types import register_codec
 from django_durable.payloads.values import tagged_leaf
@@ -176,7 +176,7 @@ def test_decoding_fails_if_the_module_of_the_stored_class_cannot_be_imported(mod
 def test_decoding_imports_the_module_of_a_stored_class_if_it_is_not_loaded_yet(monkeypatch, tmp_path):
     (tmp_path / "late_colours.py").write_text("import enum\nclass Late(enum.Enum):\n    A = 1\n")
     monkeypatch.syspath_prepend(tmp_path)
-    assert find_class("late_colours:Late") is None
+    assert "late_colours" not in sys.modules
     member = decode('{"$":"enum","v":["late_colours:Late","A"]}', "json")
     assert type(member).__name__ == "Late"
     monkeypatch.delitem(sys.modules, "late_colours")

@@ -57,7 +57,7 @@ def read_error(text):
     for in_body in (False, True):
         try:
             error = serializer.decode_error(text, in_body=in_body)
-        except UnknownModel:  # A set fetches the rows that it refers to.
+        except PayloadUnreadable if in_body else UnknownModel:  # A class or a model is missing.
             continue
         assert isinstance(error, BaseException)
         serializer.encode_error(
