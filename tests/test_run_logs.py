@@ -36,7 +36,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.run_page import page, shown
 from tests.support.waiting import until
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow, pytest.mark.rotating]
 logger = logging.Logger("shop")  # pytest would keep the records of a registered logger.
 
 

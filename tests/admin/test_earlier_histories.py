@@ -14,6 +14,8 @@ from django_durable.schedules.declare import declared
 from tests.releases.dumps import DUMPS, choose_dumps, restored
 from tests.releases.stored_schedules import declare
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def pages(dump, client, django_db_blocker):

@@ -17,6 +17,8 @@ from tests.admin import unfold_pages
 from tests.admin.runs import run_in
 from tests.factories import QueueFactory
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.django_db
 @pytest.mark.urls("tests.admin.two_sites")

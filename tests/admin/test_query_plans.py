@@ -18,7 +18,7 @@ from django_durable.payloads.errors import describe
 from tests.factories import WorkflowFactory
 from tests.testapp.models import Customer, Order
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 LIST = "/admin/durable/workflowstatus/"
 FEW = [status for status in Status if status != Status.SUCCESS]

@@ -46,7 +46,7 @@ from tests.support.run_page import page, rows, shown, times
 from tests.support.worker_jobs import recover_all
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 BEGIN = datetime(2026, 1, 1, tzinfo=UTC)
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from tests.system.production_stack.processes import Project
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("sqlite")]
 
 ENGINE = "django_durable.contrib.embedded"
 SETTINGS = """

@@ -23,7 +23,7 @@ from tests.admin.runs import back_off, run_in, three_steps
 from tests.factories import LimitFactory, QueueFactory
 from tests.support.stopped_runs import stop_at_changed_arguments
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.rotating]
 
 ROOT = "/admin/durable/"
 RUNS = f"{ROOT}workflowstatus/"

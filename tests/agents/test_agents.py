@@ -24,7 +24,7 @@ from django_durable.testing import crash_at, drain, shift
 
 REFUND = "support__function_toolset__<agent>.call_tool:refund"
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 class Support:

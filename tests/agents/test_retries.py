@@ -16,7 +16,7 @@ from django_durable import workflow
 from django_durable.agents import DjangoDurability, StepOptions
 from django_durable.testing import drain, shift
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 def enqueued(respond, durability, *tools):

@@ -18,7 +18,7 @@ from django_durable.agents import DjangoDurability
 from django_durable.database import statements
 from django_durable.testing import drain, shift
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 def respond(messages, info):

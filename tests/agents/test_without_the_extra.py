@@ -5,6 +5,8 @@ import sys
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = """
 import sys
 sys.modules["pydantic_ai"] = None
@@ -33,7 +35,6 @@ import django_durable.agents
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", ["_run_context.get_current_run_context", "durable_exec.BaseDurabilityCapability._patched"]
 )

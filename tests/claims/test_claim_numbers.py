@@ -2,7 +2,11 @@
 
 import random
 
+import pytest
+
 from django_durable.claims.numbers import FROM_START, ClaimNumbers, OldestInFlight
+
+pytestmark = pytest.mark.slow
 
 BUCKETS = "abc"
 HISTORIES = 400

@@ -28,7 +28,7 @@ from django_durable.models import Limit, Queue, WorkflowStatus
 from tests.support.sizes import size
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 BEHIND_POSITIONS = {"CURSORS": "always", "FULL_DISCOVERY_INTERVAL": 3600}
 
 

@@ -28,7 +28,7 @@ from tests.support.reads import count_buffers
 from tests.support.sizes import size
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 HISTORIES = range(size(5, thorough=10, nightly=25))
 QUEUE = "default"

@@ -21,7 +21,7 @@ from tests.support.sent_statements import texts
 from tests.system.races.stage import statement_names
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 INTERVAL = 10.0
 
 

@@ -7,6 +7,8 @@ from django_durable.models import Queue, WorkflowStatus
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 ROUND = ("a", "b", "c")
 
 

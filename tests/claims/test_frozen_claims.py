@@ -16,6 +16,8 @@ from tests.factories import WorkflowFactory
 from tests.support.plan_budgets import IDS, MINE, QUEUE, READY, WOKEN
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 ASKED = {
     "update_claimed_after_cursor": {"rank": 0, "line": 0, "most": 10, "slots": 5, **MINE},
     "update_claimed_from_front": {"slots": 5, **MINE},

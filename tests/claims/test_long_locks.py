@@ -11,7 +11,7 @@ from tests.support.race import Side
 from tests.system.races.stage import held
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 def edit_key():

@@ -17,7 +17,7 @@ from django_durable.worker.worker import WorkerThreads
 from tests.support.waiting import until
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 LEASE = 1.0
 LONGEST = 12.0  # many leases
 HOLD_THE_COMMIT = """

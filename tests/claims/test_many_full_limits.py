@@ -18,7 +18,7 @@ from tests.support.queue_world import ELSEWHERE, HERE, ME, PEER, PERIOD, QueueWo
 from tests.support.samples import STRANGE
 from tests.support.sent_statements import texts
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 def running(name: str | None, seq: int, *, of_key: bool = True, executor: UUID = PEER, **more: Any) -> Row:

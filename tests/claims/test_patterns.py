@@ -27,7 +27,7 @@ from tests.support.queue_world import HERE, PEER, QueueWorld, Row, load_rows
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.rotating]
 
 SCANS = "SELECT sum(seq_scan + idx_scan) FROM pg_stat_xact_user_tables"
 ENTRIES_READ = """

@@ -12,7 +12,7 @@ from django_durable.worker.maintenance.retention import Pruner
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 WINDOW = timedelta(days=10)
 HALF_AN_HOUR = timedelta(minutes=30)

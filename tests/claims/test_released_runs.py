@@ -13,7 +13,7 @@ from django_durable.runs.writer import Writer
 from tests.support.worker_jobs import claim_ready, end_delays, execute_claimed, release
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 HOUR = timedelta(hours=1)
 
 

@@ -14,6 +14,8 @@ from django_durable.database import sql
 from example_project.devdb import Server
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def server() -> Iterator[Server]:

@@ -13,7 +13,7 @@ from tests.factories import ExecutorFactory
 from tests.support.still_clock import StillClock
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture(autouse=True)

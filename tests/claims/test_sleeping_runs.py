@@ -20,7 +20,12 @@ from tests.support.reads import count_buffers
 from tests.support.samples import STRANGE
 from tests.testapp.workflows import echo
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("new_tables")]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.django_db(transaction=True),
+    pytest.mark.usefixtures("new_tables"),
+    pytest.mark.rotating,
+]
 
 SLEEPERS = 10_000
 SLOTS = 20

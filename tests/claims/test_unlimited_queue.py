@@ -17,7 +17,7 @@ from tests.factories import ExecutorFactory
 from tests.support.sent_statements import texts
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 QUEUE = "default"
 
 

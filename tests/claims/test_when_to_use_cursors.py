@@ -11,7 +11,7 @@ from tests.support.mutants import in_sql
 from tests.support.reads import old_horizon
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

@@ -21,7 +21,7 @@ from tests.support.sizes import size
 from tests.system.races.stage import held
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 QUEUES = {
     "plain": {},
     "limited": {"concurrency": 1_000_000},

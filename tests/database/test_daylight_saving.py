@@ -18,7 +18,7 @@ from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 ZONE = ZoneInfo("Europe/Berlin")
 NEAR = timedelta(minutes=10)

@@ -28,9 +28,10 @@ from tests.testapp.models import Customer, Order
 from tests.testapp.workflows import echo
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True),
     pytest.mark.slow,
+    pytest.mark.django_db(transaction=True),
     pytest.mark.usefixtures("new_tables"),
+    pytest.mark.rotating,
 ]
 # Long ids make the primary key as deep as that of a large table, so that any other index seems cheaper.
 LOAD_LONG_IDS = LOAD_ENDED.replace("'idle' || i", "i || repeat('-', 450)")

@@ -22,6 +22,8 @@ from tests.support.plan_budgets import EXPECTED, NOT_EXPLAINED
 from tests.support.plans import BIG, DEAD, EMPTY, HOW, IDLE, STATES, UNANALYZED, WITHOUT_DEAD_ROWS
 from tests.support.sizes import size
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parents[2]
 KEYS = ("durable_workflow_status_pkey", "durable_limit_pkey", "durable_step_output_pkey")
 NEVER_RUN = re.compile(r"-> +Sort [^>]*-> +Result [^>]*One-Time Filter: false")  # no row comes to be sorted

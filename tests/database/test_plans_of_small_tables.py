@@ -14,6 +14,8 @@ from django_durable.runs.writes import Ending, Receipt
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("runs", [0, 1, 20])

@@ -32,6 +32,8 @@ from tests.support.plans import BIG
 from tests.support.sent_statements import SETTINGS, texts
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 PLANNING = ("plan_cache_mode", "enable_seqscan", "jit")
 
 

@@ -10,6 +10,8 @@ from django.db import Error, connection, connections, transaction
 from django_durable.database.retry import is_outage, wait_for_database
 from django_durable.models import Queue
 
+pytestmark = pytest.mark.slow
+
 PARAMETER = "default_transaction_read_only"
 LONGEST = 10.0
 

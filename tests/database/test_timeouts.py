@@ -10,6 +10,8 @@ from tests.support.faults import fault
 from tests.support.mutants import in_sql
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(params=["lock_timeout", "statement_timeout"])
 def limit(request):

@@ -14,6 +14,8 @@ from tests.docs.blocks import FENCED
 from tests.docs.page import ALL_PAGES, DOCS, find_snippet, find_tests, python_blocks, snippets
 from tests.meta.tree import ROOT
 
+pytestmark = pytest.mark.slow
+
 # The Quickstart and the examples define models, so their tests build whole projects.
 PROJECTS = ("quickstart.md", "examples/")
 PAGES = [name for name in ALL_PAGES if python_blocks(name) and not name.startswith(PROJECTS)]

@@ -44,6 +44,8 @@ from tests.system import simulation
 from tests.system.simulation.__main__ import parse_arguments as simulation_arguments
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def _in_an_empty_folder(tmp_path, monkeypatch):

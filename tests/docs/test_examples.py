@@ -17,7 +17,7 @@ from tests.docs.project_files import PROGRAMS, PYTHONPATH, write_file
 from tests.meta.tree import ROOT
 from tests.stages import usually_only
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 INDEX = "docs/examples/index.md"
 PAGES = sorted({path.relative_to(ROOT).as_posix() for path in ROOT.glob("docs/examples/**/*.md")} - {INDEX})

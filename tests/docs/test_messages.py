@@ -5,6 +5,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "docs/reference/messages.md").read_text()
 HEADS = sorted(set(re.findall(r"^### `(.+)`$", PAGE, re.MULTILINE)))

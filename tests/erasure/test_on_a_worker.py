@@ -9,7 +9,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.waiting import LONGEST, until
 from tests.testapp.models import Customer
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("worker")]
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("worker"), pytest.mark.rotating]
 
 
 @pytest.fixture

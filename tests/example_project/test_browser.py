@@ -13,7 +13,7 @@ from tests.admin.browser.conftest import launch_chromium
 from tests.example_project.project import MANAGE, Shop
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("browser")]
 
 PATIENCE = 90  # seconds
 PHONE = {"width": 375, "height": 700}

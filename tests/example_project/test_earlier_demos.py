@@ -11,8 +11,9 @@ import pytest
 
 from tests.example_project.project import Shop
 from tests.releases.old_code import extract
+from tests.stages import only_if_thorough
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, only_if_thorough]
 
 # The list ends at 0.7.0, because `leave_runs.py` imports modules that 0.8.0 renamed.
 RELEASES = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"]

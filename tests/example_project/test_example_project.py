@@ -11,7 +11,7 @@ import pytest
 from tests.example_project.project import MANAGE, Shop
 from tests.stages import only_if_thorough, thorough_cases
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 PROCESS = re.compile(r"\(process (\d+)\)")
 STOPS = [(signal.SIGINT, 130), (signal.SIGTERM, 143)]

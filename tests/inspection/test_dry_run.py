@@ -20,7 +20,7 @@ from tests.support.replays import (
 )
 
 __all__ = ["_nothing_ran_yet"]
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 class Unimportable(Exception):

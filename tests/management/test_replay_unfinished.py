@@ -20,7 +20,7 @@ from tests.support.stopped_runs import declare_with_undo
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 ran: list[str] = []
 
 charge = step(name="charge")(lambda: ran.append("charge"))

@@ -3,7 +3,11 @@
 import ast
 import re
 
+import pytest
+
 from tests.meta.tree import PACKAGE, ROOT, modules
+
+pytestmark = pytest.mark.slow
 
 OWNERS = {
     f"{PACKAGE}/{name}.py"

@@ -13,6 +13,8 @@ import pytest
 from django_durable import __version__
 from tests.meta.tree import PACKAGE, ROOT, git_files, tracked
 
+pytestmark = pytest.mark.slow
+
 
 def lost_on_the_way(root: Path, wheel: Path) -> set[str]:
     """Files of the package that the wheel lacks, and files of the wheel that are not the package's."""
@@ -55,7 +57,6 @@ def test_the_metadata_has_the_version_and_a_description_without_relative_links(w
     assert re.findall(r"\]\((?!https://).*?\)", description) == []
 
 
-@pytest.mark.slow
 def test_the_sdist_has_every_file_of_the_repository_and_nothing_else(tmp_path):
     with tarfile.open(build("sdist", tmp_path)) as sdist:
         shipped = {name.partition("/")[2] for name in sdist.getnames()}

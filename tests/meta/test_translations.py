@@ -4,7 +4,11 @@ import ast
 from collections.abc import Iterator
 from gettext import GNUTranslations
 
+import pytest
+
 from tests.meta.tree import PACKAGE, ROOT, modules
+
+pytestmark = pytest.mark.slow
 
 TRANSLATORS = {"_", "gettext", "gettext_lazy", "gettext_noop", "ngettext", "ngettext_lazy"}
 

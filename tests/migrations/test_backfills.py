@@ -17,7 +17,7 @@ from django_durable.testing import drain, fail_step, shift
 from django_durable.worker.startup import find_unapplied_migrations
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 RUN = "backfill:test.fill"
 START, REQUIRE = 'StartBackfill("ledger", "test.fill")', 'RequireBackfill("ledger", "test.fill")'

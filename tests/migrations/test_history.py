@@ -8,6 +8,8 @@ import pytest
 from example_project.database import database
 from tests.releases.old_code import PREVIOUS
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 ENQUEUE = "from tests.testapp.workflows import echo; echo.using(id='elsewhere').enqueue()"
 RUN_AND_DELAY = """
 from datetime import UTC, datetime

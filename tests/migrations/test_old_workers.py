@@ -13,6 +13,8 @@ from tests.releases.old_code import COMMITS, PREVIOUS
 from tests.stages import usually_only
 from tests.support.waiting import until
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 TOO_OLD = list(COMMITS)[:-1]
 END_OTHER_SESSIONS = """
 SELECT pg_terminate_backend(pid) FROM pg_stat_activity

@@ -1,8 +1,11 @@
 """If the default database isn't PostgreSQL, another can hold the runs without a router."""
 
+import pytest
 import subprocess
 import sys
 from pathlib import Path
+
+pytestmark = pytest.mark.slow
 
 PROJECT = """
 from django.conf import settings

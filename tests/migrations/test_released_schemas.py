@@ -7,6 +7,8 @@ import pytest
 from tests.releases.old_code import COMMITS, PREVIOUS
 from tests.stages import only_if_thorough, usually_only
 
+pytestmark = pytest.mark.slow
+
 LAST_MIGRATIONS = {
     "0.1.0": "0006",
     "0.2.0": "0016",

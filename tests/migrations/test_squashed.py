@@ -4,7 +4,7 @@ import pytest
 
 from tests.stages import usually_only
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 PROJECT_MIGRATION = """
 from django.db import migrations

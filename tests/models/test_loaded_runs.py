@@ -15,7 +15,7 @@ from tests.factories import ExecutorFactory
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

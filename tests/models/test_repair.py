@@ -17,7 +17,7 @@ from django_durable.worker.signals import StopRequests
 from django_durable.worker.worker import Worker
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 
 def migrate():

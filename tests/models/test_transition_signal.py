@@ -32,7 +32,7 @@ from tests.testapp.workflows import echo
 from tests.worker.results import claimed, desk
 
 __all__ = ["desk"]
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 PAST = Now() - timedelta(seconds=1)
 

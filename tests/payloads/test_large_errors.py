@@ -18,6 +18,8 @@ from django_durable.tasks import task
 from django_durable.testing import drain
 from tests.system.fuzzed_data.graphs import NODES, PLACES, SHAPES, Node, Registered, as_attribute, build_graph
 
+pytestmark = pytest.mark.rotating
+
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 
 

@@ -16,7 +16,7 @@ from django_durable.testing import drain
 from tests.support.commands import command
 from tests.support.declarations import undeclare
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 SECRET = "4929-7226-5379-7141"
 asked: list[tuple[str, str, str | None]] = []
 

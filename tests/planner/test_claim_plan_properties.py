@@ -13,6 +13,8 @@ from tests.planner.worlds import Claim, Reader, World, count_passes, random_worl
 from tests.support import oracle
 from tests.support.sizes import size
 
+pytestmark = pytest.mark.slow
+
 WORLDS = size(3_000, thorough=12_000)
 BLOCK = 600
 

@@ -8,6 +8,8 @@ import pytest
 from django_durable.planner.capacity import Candidate, FreeCapacity, PartitionCapacity
 from tests.planner.worlds import Claim, World
 
+pytestmark = pytest.mark.slow
+
 ROWS = 3000
 SLOTS = 20
 

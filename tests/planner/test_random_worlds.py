@@ -2,6 +2,8 @@
 
 from collections import Counter
 
+import pytest
+
 from django_durable.planner.bounds import Exclusions
 from django_durable.planner.capacity import HEAD, Candidate, FreeCapacity
 from tests.planner.worlds import (
@@ -10,6 +12,8 @@ from tests.planner.worlds import (
     World,
     random_world,
 )
+
+pytestmark = pytest.mark.slow
 
 
 def test_a_simulated_read_skips_excluded_keys_partitions_and_groups():

@@ -13,8 +13,6 @@ from django.db import connection
 from packaging.version import Version
 from psycopg import sql
 
-from tests.stages import only_if_thorough
-
 DUMPS = sorted(  # oldest first, because tests select releases by their position
     Path(__file__).parent.glob("stored-*.sql"), key=lambda path: Version(path.stem.removeprefix("stored-"))
 )
@@ -25,12 +23,12 @@ _numbers = count()
 
 
 def choose_dumps(oldest: str, newest: str | None = None) -> list[object]:
-    """Return the dumps from `oldest` to `newest` as parameters. Those in between are left to THOROUGH=1."""
+    """Return the dumps from `oldest` to `newest` as parameters. All but the latest take turns."""
     releases = [dump.stem.removeprefix("stored-") for dump in DUMPS]
     dumps = DUMPS[releases.index(oldest) : releases.index(newest or releases[-1]) + 1]
-    ends = dumps[0], dumps[-1]
     return [
-        pytest.param(dump, id=dump.stem, marks=[] if dump in ends else only_if_thorough) for dump in dumps
+        pytest.param(dump, id=dump.stem, marks=[] if dump == DUMPS[-1] else pytest.mark.rotating(dump.stem))
+        for dump in dumps
     ]
 
 

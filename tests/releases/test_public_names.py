@@ -13,6 +13,8 @@ from tests.meta.tree import ROOT
 from tests.releases.old_code import PREVIOUS
 from tests.releases.public_names import EXPORTING
 
+pytestmark = pytest.mark.slow
+
 HERE = Path(__file__).parent
 
 

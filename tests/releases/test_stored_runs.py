@@ -59,7 +59,7 @@ from tests.releases.stored_workflows import HOUR, Declined, called, keeps
 from tests.support.declarations import undeclare
 from tests.testapp.models import Customer, Ledger, Order, Owner, Place, Restaurant, RushOrder
 
-pytestmark = pytest.mark.usefixtures("_no_warnings_about_replays")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("_no_warnings_about_replays")]
 
 BEGUN = ["plain", "atomic", "retried", 404, True, "child"]
 WAITING = {  # id: what it gets from its wait, and the steps that it still has to call
@@ -114,7 +114,6 @@ def _opened(migrated, django_db_blocker, settings, _only_the_declarations_of_the
         yield
 
 
-@pytest.mark.parametrize("migrated", DUMPS, indirect=True, ids=lambda path: path.stem)
 def test_stored_runs_keep_their_statuses_results_and_errors():
     found = {row.id: row.status for row in control.list_workflows(limit=None)}
     assert {id: found[id] for id in STATUSES} == STATUSES
@@ -708,7 +707,7 @@ def test_a_stored_run_that_waits_after_concurrent_steps_with_keys_finishes(effec
     assert about(effects, "flight", "hotel", "taxi") == ["book taxi"]
 
 
-@pytest.mark.parametrize("migrated", DUMPS[7:8], indirect=True, ids=lambda path: path.stem)
+@pytest.mark.parametrize("migrated", choose_dumps("0.8.0", "0.8.0"), indirect=True)
 @pytest.mark.parametrize("id", ["woken after tasks", "woken after blocks"])
 def test_a_retry_heals_a_run_that_release_0_8_failed_with_too_many_branches(effects, execute_retries, id):
     run = retrieve(id)
@@ -874,10 +873,10 @@ def test_an_error_from_before_0_12_keeps_the_masked_body_of_its_request():
 
 @pytest.mark.parametrize(
     ("migrated", "stored"),
-    [(DUMPS[9], 5_000), (DUMPS[10], 6_000)],
+    [pytest.param(DUMPS[9], 5_000, marks=pytest.mark.rotating("stored-0.10.0")), (DUMPS[11], 6_000)],
     indirect=["migrated"],
     scope="module",
-    ids=["stored-0.10.0", "stored-0.11.0"],
+    ids=["stored-0.10.0", "stored-0.12.0"],
 )
 def test_a_stored_error_keeps_what_was_stored_of_its_long_list(stored):
     with pytest.raises(stored_errors.RowsRejected) as raised:

@@ -18,7 +18,7 @@ from tests.factories import ExecutorFactory, WorkflowFactory
 
 prometheus_client = pytest.importorskip("prometheus_client")
 metrics = pytest.importorskip("django_durable.metrics")
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 HOUR = timedelta(hours=1)
 MANY_DUE = """

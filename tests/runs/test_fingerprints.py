@@ -20,7 +20,7 @@ from tests.support.lenient_runs import make_lenient
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 sealed = SimpleNamespace(
     tag="sealed",

@@ -19,7 +19,7 @@ from django_durable import (
 from django_durable.models import EventHistory, Message, StepOutput, StreamEntry
 from django_durable.workflows.replay.legacy import FIRST, WIDTH, get_old_number
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 hits: list[str] = []
 BEFORE, AFTER = FIRST + WIDTH, FIRST + 3 * WIDTH
 

@@ -9,6 +9,8 @@ from tests.factories import LimitFactory, QueueFactory
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 NAMES = [
     "x'; DROP TABLE django_migrations;--",
     '"a""b"',

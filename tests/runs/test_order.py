@@ -10,7 +10,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
 from tests.support.commands import command
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 EVENTS = list(range(12))  # As text, the id of child 10 precedes that of child 2.
 

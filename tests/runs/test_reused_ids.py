@@ -21,7 +21,7 @@ from tests.support.worker_jobs import claim_ready, execute_claimed
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 @step

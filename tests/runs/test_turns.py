@@ -23,7 +23,7 @@ from tests.support.worker_jobs import free_slot
 from tests.system.races.executions import end, owner, recover
 from tests.testapp.workflows import echo, two_steps
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 @pytest.fixture(autouse=True)

@@ -11,6 +11,8 @@ import pytest
 
 from django_durable.core.cron import Cron, between
 
+pytestmark = pytest.mark.slow
+
 croniter = pytest.importorskip("croniter").croniter
 
 START, END = datetime(2026, 1, 1, tzinfo=UTC), datetime(2036, 1, 1, tzinfo=UTC)

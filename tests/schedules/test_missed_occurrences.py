@@ -13,7 +13,7 @@ from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler
 from django_durable.testing import drain, shift
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 DAY = timedelta(days=1)
 

@@ -12,6 +12,8 @@ from django_durable.core.instants import time_zone
 from django_durable.exceptions import InvalidOption
 from tests.support.sizes import size
 
+pytestmark = pytest.mark.slow
+
 ZONES = (
     "Europe/Berlin",
     "America/New_York",

@@ -16,7 +16,7 @@ from django_durable.testing import drain
 from tests.testapp.models import Customer, Order
 from tests.testapp.workflows import echo
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("new_tables")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("new_tables"), pytest.mark.rotating]
 
 BUFFERS = "SELECT sum(pg_stat_get_xact_blocks_fetched(oid))::bigint FROM pg_class WHERE relname ~ '^durable_'"
 

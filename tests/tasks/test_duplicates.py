@@ -10,7 +10,7 @@ from django_durable.testing import drain, shift
 from tests.support.turns import claim, claim_only
 from tests.system.races.executions import end
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 @pytest.fixture

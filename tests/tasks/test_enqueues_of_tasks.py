@@ -17,7 +17,7 @@ from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
 from tests.tasks.delivery import deliver, done
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 commits = pytest.mark.django_db(transaction=True)
 
 ENQUEUES = {

@@ -40,7 +40,7 @@ from django_durable.testing import assert_survives, drain, shift
 from tests.tasks.delivery import deliver, done
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 @workflow(name="other_runs.order")
@@ -340,7 +340,6 @@ def _payments():
 
 @pytest.mark.usefixtures("_payments")
 class TestRelay:
-    @pytest.mark.slow
     @pytest.mark.django_db(transaction=True)
     def test_a_worker_delivers_every_message(self, enqueue_task):
         run = enqueue_task(relay)

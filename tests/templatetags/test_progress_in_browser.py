@@ -18,9 +18,11 @@ CHROMIUM = next(filter(None, map(shutil.which, ("chromium", "chromium-browser", 
 ALONE = ["--disable-gpu", "--no-first-run", "--disable-background-networking", "--disable-component-update"]
 
 pytestmark = [
+    pytest.mark.slow,
     pytest.mark.skipif(CHROMIUM is None, reason="needs a Chromium on the path"),
     pytest.mark.django_db(transaction=True),
     pytest.mark.urls(__name__),
+    pytest.mark.rotating("browser"),
 ]
 
 PAGE = """{% load static durable %}<!doctype html><title>Run</title>
@@ -70,7 +72,6 @@ def test_the_progress_page_updates_until_the_run_ends(browser, live_server):
     playwright.expect(bar).to_have_attribute("value", "100")
 
 
-@pytest.mark.slow
 def test_the_progress_bar_says_when_it_is_out_of_date_and_recovers(browser, live_server):
     run = workflow(name="browsed.export")(lambda: None).enqueue()
     shown = browser.new_page()

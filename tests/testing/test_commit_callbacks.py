@@ -11,6 +11,8 @@ from django_durable import retrieve, sleep, step, workflow
 from django_durable.testing import drain, shift
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(
     autouse=True,

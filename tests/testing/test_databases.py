@@ -15,6 +15,8 @@ from django_durable.testing import drain
 from tests.meta.tree import ROOT
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 OBJECTS = """
 SELECT pg_get_functiondef(oid) FROM pg_proc WHERE proname ~ '^durable_'
 UNION SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE tgname ~ '^durable_'

@@ -8,6 +8,8 @@ from django_durable import Status, enqueue_by_name
 from tests.support.workers import database_url
 from tests.system.production_stack.processes import Project
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 SETTINGS = """
 EMAIL_BACKEND = "django.core.mail.backends.filebased.EmailBackend"
 EMAIL_FILE_PATH = "sent"

@@ -20,7 +20,7 @@ from tests.support.still_clock import StillClock
 from tests.support.still_poller import POLLING, Watch, ready
 from tests.system.races.stage import held
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 BATCH = [("select_time", {})]
 LIMITS = {
     "concurrency": lambda: Queue.objects.set("default", concurrency=1),

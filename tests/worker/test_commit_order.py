@@ -16,7 +16,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.workflows.calls import results
 from tests.support.waiting import LONGEST, until
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 ROUNDS = 10
 HEAD_START = 0.2  # seconds in which a later result could overtake a delayed one

@@ -10,7 +10,7 @@ from tests.docs.page import find_snippet
 from tests.system.production_stack.processes import Project
 from tests.system.production_stack.servers import Postgres
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("daily loop")]
 
 SETTINGS = """
 

@@ -11,10 +11,11 @@ from contextlib import closing
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.system.production_stack.processes import Project, until
 from tests.system.production_stack.servers import Postgres
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, only_if_thorough]
 
 CODE = """
 import pdb

@@ -22,7 +22,7 @@ from tests.support.run_page import page
 from tests.support.waiting import until
 from tests.testapp.models import Ledger
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow, pytest.mark.rotating]
 effects = []
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 

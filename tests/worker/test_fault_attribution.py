@@ -19,7 +19,7 @@ from django_durable.worker.services.base import Service, ServiceThread
 from tests.support.waiting import until
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 
 @pytest.fixture

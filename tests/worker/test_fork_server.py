@@ -13,7 +13,7 @@ from tests.system.beside_celery.conftest import SETTINGS
 from tests.system.production_stack.processes import Project, free_port, until
 from tests.system.production_stack.servers import Postgres
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("fork server")]
 
 CODE = """
 import logging, os, socket, sys, tempfile, threading, time

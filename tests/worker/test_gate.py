@@ -18,7 +18,7 @@ from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.support.waiting import until
 from tests.testapp.models import Probe
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow, pytest.mark.rotating]
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from django_durable.worker.signals import StopRequests
 from tests.support.waiting import until
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from tests.support.race import is_backing_off
 from tests.support.worker_jobs import claim_ready, execute_claimed
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 def cut_own_connection() -> None:

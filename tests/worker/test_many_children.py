@@ -12,7 +12,7 @@ from django_durable.workflows.calls import suspension
 from tests.support.parents import ASYNC_WAYS, SAMPLED_WAYS
 from tests.support.waiting import LONGEST, until
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 SIZE = 40
 

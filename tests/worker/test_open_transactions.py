@@ -35,7 +35,7 @@ from tests.support.waiting import until
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 SLOTS = 2
 MANY = 3 * SLOTS

@@ -17,7 +17,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.waiting import until
 from tests.testapp.workflows import echo
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow, pytest.mark.rotating]
 BACKLOG = 2 * MANY_PAUSED_RUNS
 
 

@@ -11,6 +11,8 @@ from django.apps import apps
 from django_durable.worker.signals import StopRequests
 from django_durable.worker.supervisor import CodeChanges, ProcessSupervisor, Program, watch_other_modules
 
+pytestmark = pytest.mark.slow
+
 CHILD = """
 import sys
 with open({log!r}, "a") as log:

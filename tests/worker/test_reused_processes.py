@@ -19,7 +19,7 @@ from tests.support.child_processes import is_running
 from tests.support.waiting import LONGEST, until
 from tests.testapp.hosted_workflows import mark, read_marks
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow, pytest.mark.rotating]
 customer = ContextVar("customer", default=None)
 ballast = []
 

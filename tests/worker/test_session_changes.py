@@ -16,7 +16,7 @@ from tests.support.context import TENANT_HOOK, TenantHook, tenant
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 STATE = """
     SELECT current_setting('work_mem'), current_setting('TimeZone'), current_user::text, session_user::text,

@@ -15,7 +15,7 @@ from django_durable.testing import shift
 from django_durable.workflows.replay.history import FEW_STEPS, SMALL
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 called = []
 
 

@@ -22,7 +22,7 @@ from tests.support.still_clock import StillClock
 from tests.system.races.stage import held
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 FULL_PASS_INTERVAL = 10
 KINDS = {
     "delay": lambda at: {"status": Status.DELAYED, "delay_until": at},
@@ -109,7 +109,6 @@ def test_a_delayed_run_is_still_queued_if_the_query_that_monitors_vacuum_fails(w
     assert was_handled(run)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("queue", ["default", "idle"])
 def test_queries_for_due_runs_skip_dead_rows_with_the_default_settings(work, settings, monkeypatch, queue):
     settings.DURABLE = {}
@@ -131,7 +130,6 @@ def test_queries_for_due_runs_skip_dead_rows_with_the_default_settings(work, set
         assert was_handled(first.id)
 
 
-@pytest.mark.slow
 def test_recovery_finds_the_runs_of_dead_workers_without_scanning_finished_runs(monkeypatch):
     StillClock(monkeypatch, "worker.maintenance.recovery")
     with connection.cursor() as cursor:  # Earlier tests leave dead entries in the indexes of these tables.

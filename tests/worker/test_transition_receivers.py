@@ -19,7 +19,7 @@ from tests.testapp.workflows import echo
 from tests.worker.results import claimed, desk, statuses
 
 __all__ = ["desk"]
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

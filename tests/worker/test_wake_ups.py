@@ -35,7 +35,7 @@ from tests.support.sizes import size
 from tests.support.throttles import allow_notifications
 from tests.support.waiting import LONGEST, until
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow, pytest.mark.rotating]
 ROUNDS = size(30, thorough=50, nightly=100)
 NEVER = 3600.0
 MOMENT = 0.01

@@ -6,6 +6,8 @@ from django.utils.translation import gettext_lazy
 from django_durable import Cancel, Fail, Snooze, Status, control, recv, workflow, workflow_id
 from django_durable.exceptions import InvalidOption, WorkflowCancelled, WorkflowFailed
 
+pytestmark = pytest.mark.slow
+
 
 class Declined(Exception):
     pass

@@ -18,7 +18,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.lenient_runs import make_lenient
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 
 class StockError(Exception):

@@ -26,7 +26,7 @@ from tests.support.faults import fault
 from tests.support.lenient_runs import make_lenient
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 HANG_UP = "SELECT pg_terminate_backend(pg_backend_pid())"
 OUT_OF_MEMORY = "DO $$ BEGIN RAISE EXCEPTION 'out of shared memory' USING ERRCODE = '53200'; END $$"

@@ -7,6 +7,8 @@ from django_durable.models import Schedule, WorkflowStatus
 from django_durable.payloads.errors import describe
 from tests.admin.browser.conftest import ADMIN
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("browser")]
+
 RUN_PAGES = (
     "",
     "?status=ERROR",

@@ -14,6 +14,8 @@ from django_durable.models import Executor, Message, WorkflowStatus
 from django_durable.testing import drain
 from tests.stages import only_if_thorough
 
+pytestmark = pytest.mark.slow
+
 
 def count(status, **filters):
     return WorkflowStatus.objects.filter(status=status, **filters).count()

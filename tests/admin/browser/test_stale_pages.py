@@ -9,7 +9,7 @@ from tests.admin.runs import run_in
 from tests.support.waiting import until
 
 expect = pytest.importorskip("playwright.sync_api", reason="needs the package playwright").expect
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("browser")]
 
 FAULTS = {
     "bad gateway": lambda route: route.fulfill(status=502, body="Bad Gateway"),

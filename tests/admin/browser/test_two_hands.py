@@ -2,10 +2,14 @@
 
 import time
 
+import pytest
+
 from django_durable.admin.runs.admin import RunAdmin
 from django_durable.models import Message, WorkflowStatus
 from tests.admin.browser.conftest import ADMIN, Hands
 from tests.stages import only_if_thorough
+
+pytestmark = pytest.mark.slow
 
 
 def test_a_double_click_forks_once_and_going_back_forks_nothing(hands, monkeypatch):

@@ -11,7 +11,7 @@ from tests.support.crashes import die
 from tests.system.several_databases.conftest import _second_alias  # noqa: F401 (a fixture)
 from tests.system.several_databases.project import ROUTERS, SETTING
 
-pytestmark = pytest.mark.django_db(databases=["default", "second"])
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(databases=["default", "second"])]
 
 
 @pytest.fixture(autouse=True)
@@ -45,7 +45,6 @@ def test_a_replacement_task_routed_to_another_database_is_sent_only_once_despite
     assert WorkflowStatus.objects.using("default").get(pk=result.id).status == "SUCCESS"
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(databases=["default", "second"], transaction=True)
 def test_a_worker_of_another_database_stores_a_state_outside_the_tasks_transaction():
     report_progress.apply_async(queue="bulk")

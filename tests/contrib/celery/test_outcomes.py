@@ -26,6 +26,8 @@ from tests.support.commands import command
 from tests.support.crashes import die
 from tests.support.lenient_runs import make_lenient
 
+pytestmark = pytest.mark.slow
+
 commits = pytest.mark.django_db(transaction=True)
 DEATH, TIMEOUT = StepProcessDied("attempt", -9), StepTimeout("attempt", 1)
 
@@ -91,7 +93,6 @@ CANVASES = {
 
 
 @commits
-@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:task_allow_error_cb_on_chord_header")
 @pytest.mark.parametrize("is_executed", [False, True], ids=["request", "response"])
 @pytest.mark.parametrize("name", usually_only(["chord"], CANVASES))
@@ -245,7 +246,6 @@ def test_revoke_warns_if_its_signal_argument_is_unsupported(app, task, caplog, s
 
 
 @commits
-@pytest.mark.slow
 @pytest.mark.parametrize("effect", ["ship", "refund"])
 @pytest.mark.parametrize("ending", ["leave", "commit", "rollback"])
 def test_a_tasks_outcome_is_stored_even_if_the_task_leaves_a_transaction_open(task, once, ending, effect):
@@ -266,7 +266,6 @@ def test_a_tasks_outcome_is_stored_even_if_the_task_leaves_a_transaction_open(ta
 
 
 @commits
-@pytest.mark.slow
 def test_the_outcome_is_stored_even_if_the_task_leaves_a_transaction_aborted_or_open(task):
     @task()
     def load(statement, fails):

@@ -32,6 +32,8 @@ from tests.contrib.celery import project
 from tests.support.modules import make_module
 from tests.testapp.models import Customer
 
+pytestmark = pytest.mark.slow
+
 MARKER = "hunter2"
 SECRET = {"token": MARKER, "note": "harmless"}
 RUNS = "/admin/durable/workflowstatus/"
@@ -216,7 +218,6 @@ def find_leaks(texts):
     }
 
 
-@pytest.mark.slow
 def test_the_payloads_of_all_new_runs_are_encrypted(shop, admin_client, tmp_path, follow_guide):
     older, _ = start_everything(shop, admin_client, tmp_path, lambda: follow_guide("encryption"))
     for run in control.list_workflows(status="succeeded", about=shop.person):
@@ -295,7 +296,6 @@ def test_erasure_keeps_admin_log_entries_and_messages_sent_to_other_runs(shop, a
     assert find_tables() == set()
 
 
-@pytest.mark.slow
 def test_erasure_removes_personal_data_from_every_table_except_schedules(shop, admin_client, tmp_path):
     _, tasks = start_everything(shop, admin_client, tmp_path)
     with connection.cursor() as cursor:
@@ -311,7 +311,6 @@ def test_erasure_removes_personal_data_from_every_table_except_schedules(shop, a
     assert other.result == {"token": "someone else's"}
 
 
-@pytest.mark.slow
 def test_secrets_are_redacted_in_admin_pages_command_output_and_logs(
     shop, admin_client, tmp_path, follow_guide, caplog
 ):
@@ -330,7 +329,6 @@ def search(client, term):
     return [run.pk for run in client.get(RUNS, {"q": term}).context["cl"].result_list]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("password", [MARKER, MARKER * 5000], ids=["short", "long"])
 def test_argsrepr_and_kwargsrepr_hide_arguments_without_the_redact_setting(admin_client, password):
     by_name = register.apply_async(["ada"], {"password": password, "retries": 1}, kwargsrepr="(hidden)")

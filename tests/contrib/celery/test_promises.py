@@ -11,6 +11,8 @@ from tests.contrib.celery.project import app
 from tests.system.options_under_operations.kinds import Kind
 from tests.system.options_under_operations.table import check_cell, check_probe, judge, list_cells, list_rows  # noqa: F401
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 
 class CeleryTask(Kind):
     name = "celery"

@@ -10,7 +10,7 @@ from django_durable.testing import drain
 from tests.contrib.celery.project import translate
 from tests.support.waiting import LONGEST, until
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 pools = pytest.mark.parametrize("options", [{}, {"time_limit": LONGEST}], ids=["thread", "process"])
 
 

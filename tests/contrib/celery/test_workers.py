@@ -29,7 +29,7 @@ from tests.support.commands import read_trends
 from tests.support.waiting import LONGEST, until
 from tests.support.workers import _environment
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 
 def test_a_worker_refuses_to_start_until_the_project_has_chosen_a_pool(app):

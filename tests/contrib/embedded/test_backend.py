@@ -7,6 +7,8 @@ import pytest
 from tests.docs.blocks import blocks
 from tests.stages import only_if_thorough
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 WORKFLOWS = """
 from django_durable import workflow
 

@@ -12,6 +12,8 @@ import pytest
 from tests.stages import only_if_thorough
 from tests.system.production_stack.processes import until
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 STARTED = "SELECT pg_postmaster_start_time()"
 STORE = "CREATE TABLE kept AS SELECT 42"
 READ = "SELECT * FROM kept"

@@ -1,10 +1,14 @@
 import re
 
+import pytest
+
 from django_durable import control, workflow
 from django_durable.models import Queue
 from django_durable.testing import drain
 from tests.docs.page import DOCS
 from tests.testapp.models import Customer, Order
+
+pytestmark = pytest.mark.slow
 
 
 def test_each_search_on_the_page_finds_only_the_run_that_it_describes(load_page):

@@ -15,6 +15,8 @@ from pydantic_ai.messages import ModelResponse, TextPart, ToolCallPart, ToolRetu
 from pydantic_ai.models.function import FunctionModel
 from pydantic_ai.models.test import TestModel
 
+pytestmark = pytest.mark.slow
+
 
 def script(messages, info):
     """Look the order up, refund it, and tell the customer."""

@@ -11,6 +11,8 @@ from django_durable.payloads import supported_types
 from django_durable.testing import drain
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page):

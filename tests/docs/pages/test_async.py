@@ -5,6 +5,8 @@ import pytest
 from django_durable import send
 from django_durable.testing import drain, shift
 
+pytestmark = pytest.mark.slow
+
 PRICES = {"dhl": 7, "ups": 5}
 
 

@@ -6,6 +6,8 @@ from django_durable.exceptions import NeedsStep
 from django_durable.testing import advance, drain
 from tests.docs.blocks import blocks
 
+pytestmark = pytest.mark.slow
+
 
 def test_a_query_is_refused_in_the_workflow_function_and_works_in_a_step(load_page):
     page = load_page("concepts.md")

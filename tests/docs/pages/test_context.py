@@ -10,6 +10,8 @@ from django_durable.runs import caller_context
 from django_durable.signals import transition
 from django_durable.testing import drain
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page, settings):

@@ -7,6 +7,8 @@ from django_durable import step, workflow
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page):

@@ -14,6 +14,8 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from tests.docs.blocks import commands_to_run
 from tests.support.crashes import DieOnce
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page, settings):

@@ -12,6 +12,8 @@ from django_durable.testing import drain, shift
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page):

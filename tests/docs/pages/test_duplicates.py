@@ -6,6 +6,8 @@ from django_durable import Status, retrieve
 from django_durable.exceptions import Deduplicated
 from django_durable.testing import drain, shift
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def search():

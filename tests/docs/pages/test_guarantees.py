@@ -7,6 +7,8 @@ from django_durable.exceptions import WorkflowNotFound
 from django_durable.testing import advance, crash_at, drain
 from tests.testapp import models
 
+pytestmark = pytest.mark.slow
+
 WORKFLOWS = """
 # shop/workflows.py
 from django_durable import step, workflow

@@ -6,6 +6,8 @@ import pytest
 from django_durable import step
 from django_durable.testing import advance, crash_at, drain
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def calls():

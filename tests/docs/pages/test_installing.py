@@ -1,7 +1,10 @@
+import pytest
 from django.apps import apps
 from django.tasks import task_backends
 
 from django_durable.tasks import DurableBackend
+
+pytestmark = pytest.mark.slow
 
 
 def test_the_settings_install_the_app_and_its_task_backend(load_page, settings):

@@ -1,5 +1,8 @@
+import pytest
 from django.contrib.admin import AdminSite
 from django.urls import path
+
+pytestmark = pytest.mark.slow
 
 
 def test_the_pages_open_on_a_site_that_is_set_up_as_described(load_page, admin_client, settings):

@@ -7,6 +7,8 @@ from django_durable.exceptions import InvalidLimit
 from django_durable.models import Limit, Queue
 from django_durable.testing import advance, drain, shift
 
+pytestmark = pytest.mark.slow
+
 
 class TooManyRequests(Exception):
     retry_after = 600

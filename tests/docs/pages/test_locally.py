@@ -9,6 +9,8 @@ from django_durable.schedules.sync import sync
 from django_durable.testing import drain
 from tests.docs.blocks import commands_to_run
 
+pytestmark = pytest.mark.slow
+
 COMMANDS = [line.split()[2:] for line in commands_to_run("docs/developing/locally.md")]
 
 

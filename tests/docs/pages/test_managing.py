@@ -10,6 +10,8 @@ from django_durable.admin import RunsPanel
 from django_durable.exceptions import TransitionRefused
 from django_durable.testing import drain, fail_step
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page, monkeypatch):

@@ -4,6 +4,8 @@ from django.utils.module_loading import import_string
 from django_durable.logs import BackgroundEmailHandler
 from django_durable.tracing import TraceContext
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page):

@@ -6,6 +6,8 @@ import pytest
 from django_durable import control, enqueue_by_name, workflow
 from django_durable.testing import advance, assert_enqueued, drain
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page):

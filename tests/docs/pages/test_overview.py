@@ -1,7 +1,11 @@
 from types import SimpleNamespace
 
+import pytest
+
 from django_durable.testing import assert_enqueued
 from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.slow
 
 
 def test_the_job_is_saved_with_the_user(load_page):

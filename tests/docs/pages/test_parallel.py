@@ -6,6 +6,8 @@ from django_durable import Status, control, get_event
 from django_durable.exceptions import Snooze
 from django_durable.testing import advance, drain
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page):

@@ -9,6 +9,8 @@ from django_durable.models.sync import sync_limits
 from django_durable.testing import drain, shift
 from tests.docs.blocks import commands_to_run
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page, settings):
@@ -26,7 +28,6 @@ def test_the_higher_priority_starts_first(page):
     assert page.mail.send.mock_calls == [call(8, "password_reset"), call(7, "newsletter")]
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_backlog_of_exports_leaves_room_for_an_email_and_for_another_customer(page, request):
     started, finish = Semaphore(0), Event()

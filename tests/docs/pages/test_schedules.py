@@ -9,6 +9,8 @@ from django_durable.core.cron import build_times
 from django_durable.testing import advance
 from tests.docs.page import DOCS
 
+pytestmark = pytest.mark.slow
+
 SALES_REPORT = "shop.tasks.sales_report"
 MONDAY = datetime(2025, 1, 6, tzinfo=UTC)
 

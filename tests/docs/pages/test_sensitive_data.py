@@ -1,8 +1,12 @@
+import pytest
+
 from django_durable import recv, sleep, workflow
 from django_durable.erasure import erase
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.testapp.models import Customer, Order
+
+pytestmark = pytest.mark.slow
 
 
 def test_the_admin_shows_neither_secret_fields_nor_error_messages(load_page, settings, admin_client):

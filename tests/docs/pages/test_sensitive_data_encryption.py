@@ -29,6 +29,8 @@ from django_durable.tasks import task
 from django_durable.testing import shift
 from tests.factories import ExecutorFactory
 
+pytestmark = pytest.mark.slow
+
 RUNS = "/admin/durable/workflowstatus/"
 OLD_KEY, NEW_KEY = Fernet.generate_key(), Fernet.generate_key()
 

@@ -1,10 +1,13 @@
 from datetime import timedelta
 from io import StringIO
 
+import pytest
 from django.core.management import call_command
 
 from django_durable import Status, control, workflow
 from django_durable.testing import drain, shift
+
+pytestmark = pytest.mark.slow
 
 
 def test_each_status_has_its_own_retention_and_one_without_any_is_kept_forever(db, settings):

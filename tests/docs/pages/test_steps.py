@@ -8,6 +8,8 @@ from django_durable.exceptions import StepRetriesExhausted
 from django_durable.testing import advance, crash_at, drain, fail_step, shift
 from tests.testapp.models import Account, Owner
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page):

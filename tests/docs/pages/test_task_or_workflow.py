@@ -11,6 +11,8 @@ from django_durable.testing import advance, drain
 from tests.docs.page import DOCS
 from tests.support.declarations import undeclare
 
+pytestmark = pytest.mark.slow
+
 TASK, WORKFLOW = 1, 2  # the columns of the table
 
 

@@ -10,6 +10,8 @@ from django_durable.tasks.declaration import build_retry_policy
 from django_durable.testing import advance, drain
 from tests.docs.page import DOCS
 
+pytestmark = pytest.mark.slow
+
 EMAIL = "ada@example.org"
 
 

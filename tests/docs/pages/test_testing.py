@@ -7,6 +7,8 @@ import pytest
 from django_durable.testing import assert_survives
 from tests.docs.page import DOCS
 
+pytestmark = pytest.mark.slow
+
 TEXT = (DOCS / "developing/testing.md").read_text()
 
 

@@ -7,6 +7,8 @@ from django_durable import control, workflow_id
 from django_durable.exceptions import SoftTimeout
 from django_durable.testing import drain
 
+pytestmark = pytest.mark.slow
+
 COOPERATIVE = """
 # shop/tasks.py
 from django_durable import cancelled

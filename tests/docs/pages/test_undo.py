@@ -6,6 +6,8 @@ import pytest
 from django_durable import Status, sleep, workflow
 from django_durable.testing import advance, drain
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def shop():

@@ -8,6 +8,8 @@ from django_durable.testing import drain
 from tests.docs.blocks import blocks
 from tests.support.declarations import undeclare
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page):

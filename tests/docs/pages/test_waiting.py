@@ -7,6 +7,8 @@ from django_durable import read_stream, send
 from django_durable.models import Message
 from django_durable.testing import advance, drain, shift
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def page(load_page):

@@ -15,6 +15,8 @@ from tests.docs.blocks import blocks
 from tests.factories import WorkflowFactory
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def _two_running_and_three_queued(db):

@@ -11,7 +11,7 @@ from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, Workflo
 from tests.support.sizes import size
 from tests.support.worker_jobs import claim_ready
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 HELD = {Cause.LIMIT_FULL, Cause.NO_VERSION, Cause.LIMIT_BLOCKS_ITSELF}
 
 

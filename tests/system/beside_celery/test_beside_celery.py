@@ -4,10 +4,11 @@ import json
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.system.beside_celery.differences import DIFFERENCES
 from tests.system.production_stack.processes import REPOSITORY, Process, find_program, free_port
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, only_if_thorough]
 
 
 def observe(project):

@@ -5,10 +5,11 @@ from contextlib import closing
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.system.beside_celery.conftest import SETTINGS
 from tests.system.production_stack.processes import Process, Project, find_program, free_port
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, only_if_thorough]
 
 LOGGING = """
 import django

@@ -13,7 +13,7 @@ from tests.support.child_processes import is_gone
 from tests.system.beside_celery.conftest import SETTINGS
 from tests.system.production_stack.processes import Project, until
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 CODE = """
 import os, threading, time

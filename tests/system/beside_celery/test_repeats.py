@@ -13,7 +13,7 @@ from tests.stages import thorough_cases
 from tests.system.beside_celery.conftest import SETTINGS
 from tests.system.production_stack.processes import Process, Project, find_program, free_port, until
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 CODE = """
 import os, time

@@ -4,9 +4,10 @@ import json
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.support.sizes import size
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, only_if_thorough]
 
 CANVASES, RESTARTS = size((180, 3), thorough=(300, 5))
 FAILING = 5  # Each fifth canvas has a task that fails.

@@ -7,7 +7,7 @@ import pytest
 from tests.system.beside_celery.conftest import SETTINGS
 from tests.system.production_stack.processes import Project
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 CODE = """
 import threading

@@ -6,10 +6,11 @@ from contextlib import closing, contextmanager
 import psutil
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.system.beside_celery.conftest import SETTINGS
 from tests.system.production_stack.processes import Process, Project, find_program, free_port
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, only_if_thorough]
 
 CELERY = "-m celery --app app worker --without-gossip --without-mingle --concurrency 3"
 # What Celery and the adapter do. See the rows "Waiting" and "Transactions" in the manual's differences.

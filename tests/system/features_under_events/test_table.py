@@ -9,6 +9,8 @@ import pytest
 
 from tests.meta.tree import ROOT
 
+pytestmark = pytest.mark.slow
+
 
 @cache
 def run_scenario(*arguments):

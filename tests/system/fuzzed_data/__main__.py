@@ -54,10 +54,10 @@ def read_payload(text):
 
 def read_error(text):
     assert all(type(part) is str for part in errors.summary(text))
-    for in_body in (False, True):
+    for in_body, missing in ((False, UnknownModel), (True, PayloadUnreadable)):
         try:
             error = serializer.decode_error(text, in_body=in_body)
-        except PayloadUnreadable if in_body else UnknownModel:  # A class or a model is missing.
+        except missing:  # A class or a model is missing.
             continue
         assert isinstance(error, BaseException)
         serializer.encode_error(

@@ -18,6 +18,8 @@ from tests.support.sizes import FIRST_FRESH_SEED, size
 from tests.support.workers import database_url
 from tests.system.fuzzed_data import watch
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 INPUTS = {"payloads": 2000, "errors": 1000, "graphs": 15, "durations": 1000, "cron": 300, "exports": 20}
 
 

@@ -13,6 +13,8 @@ from tests.system.options_under_operations.kinds import Task, Workflow
 from tests.system.options_under_operations.operations import OPERATIONS
 from tests.system.options_under_operations.options import ROWS, WITHOUT_ROW
 
+pytestmark = pytest.mark.slow
+
 # The operations that need no column, by the reason.
 WITHOUT_COLUMN = {
     "It only reads.": [

@@ -26,7 +26,7 @@ from tests.support.commands import list_commands
 from tests.support.context import TENANT_HOOK
 from tests.testapp.models import Customer
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 METADATA = {"id", "key", "attribute", "context"}
 NOT_REDACTED = METADATA

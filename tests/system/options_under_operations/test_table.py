@@ -5,6 +5,8 @@ import pytest
 from tests.system.options_under_operations.kinds import Task, Workflow
 from tests.system.options_under_operations.table import check_cell, check_probe, judge, list_cells, list_rows  # noqa: F401
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 KINDS = [Task(), Workflow()]
 
 

@@ -7,6 +7,9 @@ import sys
 import pytest
 
 from tests.releases import old_code
+from tests.stages import only_if_thorough
+
+pytestmark = only_if_thorough
 
 pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
 

@@ -4,6 +4,10 @@ from textwrap import dedent
 
 import pytest
 
+from tests.stages import only_if_thorough
+
+pytestmark = only_if_thorough
+
 PRELUDE = """
 import asyncio, random, time
 from pathlib import Path

@@ -7,7 +7,12 @@ from textwrap import dedent
 
 import pytest
 
-pytestmark = pytest.mark.skipif(not find_spec("django_celery_beat"), reason="needs django-celery-beat")
+from tests.stages import only_if_thorough
+
+pytestmark = [
+    pytest.mark.skipif(not find_spec("django_celery_beat"), reason="needs django-celery-beat"),
+    only_if_thorough,
+]
 
 WORKFLOWS = """
 from django_durable import schedule, workflow

@@ -4,8 +4,11 @@ import socket
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.support.projects import add_celery
 from tests.system.production_stack.processes import Project, until
+
+pytestmark = only_if_thorough
 
 
 @pytest.fixture

@@ -4,10 +4,13 @@ from contextlib import closing
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.support.projects import add_celery
 from tests.support.tenant_project import MODELS, NOTES, SETTINGS, run
 from tests.system.production_stack.processes import Project
 from tests.system.production_stack.servers import Postgres
+
+pytestmark = only_if_thorough
 
 WORKFLOWS = """
 import asyncio

@@ -8,6 +8,8 @@ from tests.support.tenant_project import MODELS, NOTES, SETTINGS, run
 from tests.system.production_stack.processes import Project
 from tests.system.production_stack.servers import Postgres
 
+pytestmark = pytest.mark.rotating("duplicates of tenants")
+
 WORKFLOWS = """
 from django.db import connection
 from django_tenants.utils import schema_context

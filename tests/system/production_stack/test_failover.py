@@ -6,6 +6,8 @@ import pytest
 
 from tests.system.production_stack.processes import until
 
+pytestmark = pytest.mark.rotating
+
 WORKFLOWS = """
     import os
     import time

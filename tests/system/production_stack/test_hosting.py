@@ -10,6 +10,8 @@ from tests.stages import only_if_thorough
 from tests.support.projects import add_celery
 from tests.system.production_stack.processes import Process, find_program, until
 
+pytestmark = pytest.mark.rotating
+
 WORKFLOWS = """
     import time
     from pathlib import Path

@@ -6,9 +6,10 @@ from contextlib import closing
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.system.worker_processes.proxy import Proxy
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="only on Linux")
+pytestmark = [pytest.mark.skipif(sys.platform != "linux", reason="only on Linux"), only_if_thorough]
 
 SETTINGS = """
     DURABLE["LEASE"] = 6

@@ -5,8 +5,11 @@ from contextlib import closing
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.system.production_stack.processes import Project
 from tests.system.production_stack.servers import Postgres
+
+pytestmark = only_if_thorough
 
 SETTINGS = """
 LANGUAGE_CODE = "en"

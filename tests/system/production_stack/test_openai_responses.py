@@ -1,6 +1,11 @@
 """A step returns responses of OpenAI's SDK, and a worker that has never made a request replays them."""
 
+from tests.stages import only_if_thorough
+
+pytestmark = only_if_thorough
+
 WORKFLOWS = """
+from tests.stages import only_if_thorough
 import json
 
 import httpx2

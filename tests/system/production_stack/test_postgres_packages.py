@@ -7,6 +7,8 @@ from tests.releases.dumps import DUMPS, load
 from tests.stages import thorough_cases
 from tests.system.production_stack.servers import Postgres
 
+pytestmark = pytest.mark.rotating
+
 SITE = """
     INSTALLED_APPS += [f"django.contrib.{name}" for name in ("admin", "auth", "contenttypes", "sessions")]
     INSTALLED_APPS += ["django.contrib.messages", "pghistory", "pgtrigger"]

@@ -8,6 +8,10 @@ from http.server import BaseHTTPRequestHandler, HTTPServer, ThreadingHTTPServer
 
 import pytest
 
+from tests.stages import only_if_thorough
+
+pytestmark = only_if_thorough
+
 TELEMETRY = """
     import logging
 

@@ -11,8 +11,11 @@ from typing import NamedTuple
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.support.sizes import IS_THOROUGH, size
 from tests.system.production_stack.production.deployment import TENANTS, Deployment
+
+pytestmark = only_if_thorough
 
 ROUNDS = size(1, thorough=2, nightly=5)
 CHECKOUTS = size(3, thorough=20)  # of each kind and tenant in a batch

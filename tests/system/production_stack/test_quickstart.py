@@ -15,6 +15,8 @@ from tests.docs.blocks import BLOCKS, NOT_RUN, commands, commands_to_run
 from tests.docs.project_files import PROGRAMS, PYTHONPATH, write_file
 from tests.system.production_stack.processes import Process, free_port
 
+pytestmark = pytest.mark.rotating
+
 PASSWORD = "only for this test"
 # Replaces the pause in which the reader kills the worker, so that the test does not depend on timing.
 SLEEP_UNTIL_KILLED = 'while not __import__("os").path.exists("killed"): print("Pausing"); time.sleep(0.05)'

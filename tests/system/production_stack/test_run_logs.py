@@ -5,7 +5,10 @@ import re
 import pytest
 
 from tests.docs.blocks import blocks
+from tests.stages import only_if_thorough
 from tests.support.projects import add_celery
+
+pytestmark = only_if_thorough
 
 JOBS = """
 import logging, os

@@ -8,6 +8,8 @@ import pytest
 
 from tests.stages import usually_only
 
+pytestmark = pytest.mark.rotating
+
 JOBS = """
     from django.contrib.contenttypes.models import ContentType
     from django.db import connection

@@ -5,10 +5,13 @@ from http.client import HTTPConnection
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.support.projects import add_celery
 from tests.support.tenant_project import NOTES, SETTINGS, run
 from tests.system.production_stack.processes import Project, free_port
 from tests.system.production_stack.servers import Postgres
+
+pytestmark = only_if_thorough
 
 MORE_SETTINGS = """
 ALLOWED_HOSTS = ["*"]

@@ -9,6 +9,8 @@ from tests.support.tenant_project import SETTINGS, run
 from tests.system.production_stack.processes import Project
 from tests.system.production_stack.servers import Postgres
 
+pytestmark = pytest.mark.rotating("tenant sites")
+
 MORE_SETTINGS = """
 DURABLE = {}
 CONTRIB = [f"django.contrib.{name}" for name in ("admin", "auth", "messages", "sessions")]

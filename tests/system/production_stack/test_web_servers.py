@@ -5,7 +5,10 @@ from http.client import HTTPConnection
 
 import pytest
 
+from tests.stages import only_if_thorough
 from tests.system.production_stack.processes import free_port
+
+pytestmark = only_if_thorough
 
 WORKFLOWS = """
     import asyncio, multiprocessing, time

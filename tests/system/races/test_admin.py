@@ -7,6 +7,8 @@ from django.urls import reverse
 from tests.system.races.executions import checkpoint, claim_the_head, end, owner, recover, running
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 LIST = "/admin/durable/workflowstatus/"
 
 

@@ -7,6 +7,8 @@ from django_durable.exceptions import TransitionRefused
 from tests.system.races.executions import ENDINGS, cancel, checkpoint, claim_the_head, end, running, status
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 LEFT_IN = {
     "complete": Status.SUCCESS,
     "fail": Status.ERROR,

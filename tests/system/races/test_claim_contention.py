@@ -18,6 +18,8 @@ from tests.support.still_clock import StillClock
 from tests.system.races.lines import LOCK_LIMIT, LOCK_ROWS, ids, line
 from tests.system.races.stage import empty_tables, held
 
+pytestmark = pytest.mark.slow
+
 MEETINGS = {"a limit": (LOCK_LIMIT, "k"), "rows": (LOCK_ROWS, ["w1"])}
 
 

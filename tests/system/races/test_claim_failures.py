@@ -18,6 +18,8 @@ from tests.factories import LimitFactory, QueueFactory
 from tests.support.queue_world import HERE, Row, load_rows
 from tests.system.races.stage import empty_tables
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def claimer(transactional_db) -> Claimer:

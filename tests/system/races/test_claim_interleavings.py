@@ -34,6 +34,8 @@ from tests.support.queue_world import HERE, QueueWorld, random_world
 from tests.support.sizes import size
 from tests.system.races.stage import PATIENCE, Stage, empty_tables
 
+pytestmark = pytest.mark.slow
+
 WORLDS = int(os.environ.get("CLAIM_WORLDS", size(100, thorough=200, nightly=4000)))
 WORLDS_A_TEST = 50
 MAX_CLAIMERS = 3

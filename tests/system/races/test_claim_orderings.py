@@ -19,6 +19,8 @@ from tests.support.queue_world import HERE
 from tests.system.races.lines import LOCK_LIMIT, LOCK_ROWS, claim, ids, line
 from tests.system.races.stage import Stage, empty_tables, held
 
+pytestmark = pytest.mark.slow
+
 LOCK_QUEUE = "SELECT name FROM durable_queue WHERE name = %s FOR UPDATE"
 
 

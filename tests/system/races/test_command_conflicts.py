@@ -8,6 +8,8 @@ from django_durable.exceptions import WorkflowCancelled
 from django_durable.models import StepOutput, WorkflowStatus
 from tests.factories import StepFactory, WorkflowFactory
 
+pytestmark = pytest.mark.slow
+
 
 def hold(run):
     return list(WorkflowStatus.objects.select_for_update().filter(pk=run))

@@ -11,6 +11,8 @@ from django_durable.models import StepOutput, WorkflowStatus
 from tests.factories import StepFactory, WorkflowFactory
 from tests.support.race import GLANCE, LONGEST, _waits
 
+pytestmark = pytest.mark.slow
+
 VERBS = {
     "cancel": lambda run: control.cancel([run]),
     "resume": lambda run: control.resume([run]),

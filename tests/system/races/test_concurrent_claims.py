@@ -13,6 +13,8 @@ from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 from tests.system.races.executions import USING, claim, claim_the_head
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 @contextmanager
 def claim_held_open(race, queue="default", slots=1):

@@ -12,6 +12,8 @@ from django_durable.worker.maintenance.retention import Pruner
 from tests.factories import WorkflowFactory
 from tests.system.races.stage import Stage
 
+pytestmark = pytest.mark.slow
+
 
 def test_a_message_that_is_being_sent_to_a_run_is_deleted_with_the_run(race):
     run = WorkflowFactory.create(status=Status.ERROR).id

@@ -12,6 +12,8 @@ from tests.support.faults import fault
 from tests.system.races.executions import claim, end
 from tests.testapp.workflows import echo, two_steps
 
+pytestmark = pytest.mark.slow
+
 mine = echo.using(id="same")
 keyed = echo.using(deduplication_id="k")
 

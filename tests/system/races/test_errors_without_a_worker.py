@@ -18,7 +18,7 @@ from django_durable.workflows.state.host import Host
 from tests.support.faults import fault
 from tests.system.races.executions import claim, status
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 Execute = Callable[[Callable[[], Any]], None]
 ran: list[str] = []

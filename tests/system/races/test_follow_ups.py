@@ -14,6 +14,8 @@ from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.follow_ups import UNDO_WORKFLOW
 from tests.system.races.executions import cancel, end, owner, recover, running, write
 
+pytestmark = pytest.mark.slow
+
 
 def store_undo(run):
     headers = json.dumps(build_follow_up("undo", UNDO_WORKFLOW, run=run.id))

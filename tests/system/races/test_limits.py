@@ -9,6 +9,8 @@ from django_durable.models import Limit, Queue
 from tests.support.race import Race
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 def test_concurrent_calls_that_create_the_same_limit_merge_their_values_into_one_row(race: Race) -> None:
     with race.holding(Limit.objects.set, "k", max_running=3):

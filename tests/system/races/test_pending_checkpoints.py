@@ -26,7 +26,7 @@ from tests.support.row_locks import lock
 from tests.support.writers import StandaloneWriter
 from tests.system.races.executions import cancel, claim, status
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 class Slot:

@@ -24,6 +24,8 @@ from tests.support.worker_jobs import submit
 from tests.support.writers import StandaloneWriter
 from tests.system.races.executions import running, status
 
+pytestmark = pytest.mark.slow
+
 SLEEP = Waiting(Wait(until=datetime.now(UTC) + timedelta(hours=1)))
 OUTCOMES: list[Outcome] = [Completed("1"), Failed("{}"), Deferred(60.0, failures=1), SLEEP]
 

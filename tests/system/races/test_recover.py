@@ -26,6 +26,8 @@ from tests.system.races.executions import (
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("how", ENDINGS)
 def test_recovery_skips_a_run_whose_outcome_is_being_written(race, how):

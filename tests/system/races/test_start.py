@@ -20,7 +20,7 @@ from django_durable.worker.maintenance.recovery import delete_executor
 from django_durable.workflows.runner import Runner
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture(autouse=True)

@@ -14,7 +14,7 @@ from tests.support.queue_world import HERE
 from tests.support.race import LONGEST, Side
 from tests.system.races.lines import claim, ids, line
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 def ask(call):

@@ -32,7 +32,7 @@ from tests.factories import WorkflowFactory
 from tests.system.races.executions import USING, claim, owner, recover
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 @step(max_attempts=2, interval=3600, max_interval=3600)

@@ -30,6 +30,8 @@ from tests.system.races.executions import (
 )
 from tests.testapp.models import Ledger
 
+pytestmark = pytest.mark.slow
+
 
 def recovered(run):
     recover(owner(run))

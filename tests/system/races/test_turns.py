@@ -18,6 +18,8 @@ from tests.factories import ExecutorFactory
 from tests.support.turns import claim, claim_only, follow, get_arguments, ordered, replace
 from tests.system.races.executions import ANYBODY, end
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def _no_broken_invariants(transactional_db):

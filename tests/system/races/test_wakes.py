@@ -22,6 +22,8 @@ from tests.system.races.executions import (
 )
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 EVENT = {"key": "key", "value": "1"}
 WAITS = {
     "message": Wait(mailboxes=("t",)),

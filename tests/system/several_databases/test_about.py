@@ -9,7 +9,7 @@ from django_durable.testing import drain
 from tests.system.several_databases.project import listener
 from tests.testapp.models import Customer, Order
 
-pytestmark = pytest.mark.django_db(databases=["default", "second"])
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(databases=["default", "second"])]
 
 
 def test_deleting_an_instance_cancels_its_runs_in_another_database_on_commit(

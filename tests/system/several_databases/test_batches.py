@@ -14,7 +14,7 @@ from django_durable.operations import StartBackfill
 from django_durable.testing import drain
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db(databases=["default", "second"])
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(databases=["default", "second"])]
 
 
 def add(rows):

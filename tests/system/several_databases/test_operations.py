@@ -22,7 +22,7 @@ from tests.support.worker_jobs import fire_schedules
 from tests.system.several_databases.project import SETTING, async_parent, double, parent
 
 BOTH = ["default", "second"]
-pytestmark = pytest.mark.django_db(databases=BOTH)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(databases=BOTH)]
 committed = pytest.mark.django_db(databases=BOTH, transaction=True)
 
 

@@ -8,7 +8,7 @@ from django_durable.testing import drain
 from tests.factories import ExecutorFactory
 from tests.system.several_databases.project import double
 
-pytestmark = pytest.mark.django_db(databases=["default", "second"])
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(databases=["default", "second"])]
 NAME = double.declaration.name
 
 

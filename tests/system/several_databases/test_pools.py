@@ -12,7 +12,11 @@ from django_durable import health, step, workflow
 from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.django_db(databases=["default", "second"], transaction=True)
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.django_db(databases=["default", "second"], transaction=True),
+    pytest.mark.rotating,
+]
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from django_durable.exceptions import InvalidOption, NotSerializable
 from django_durable.testing import drain
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db(databases=["default", "second"])
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(databases=["default", "second"])]
 
 
 class Replica:

@@ -11,7 +11,7 @@ from django_durable.tasks import task
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.workflows.runtime import hosting
 
-pytestmark = pytest.mark.django_db(databases=["default", "second"], transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(databases=["default", "second"], transaction=True)]
 calls = []
 
 

@@ -18,7 +18,7 @@ from django_durable.views import RunView
 from tests.support.declarations import undeclare
 from tests.system.several_databases.project import double, listener
 
-pytestmark = pytest.mark.django_db(databases=["default", "second"])
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(databases=["default", "second"])]
 in_main = double.using(queue="mail")
 
 

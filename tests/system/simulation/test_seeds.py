@@ -2,7 +2,11 @@
 
 import re
 
+import pytest
+
 from tests.system.simulation.process import simulate
+
+pytestmark = pytest.mark.slow
 
 
 def test_simulation_seeds_pass_and_are_reproducible():

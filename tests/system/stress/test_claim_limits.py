@@ -20,6 +20,8 @@ from tests.support.queue_world import Row, load_rows
 from tests.support.sizes import size
 from tests.system.stress.claimers import Crew, Ran, most_at_once, most_starts, prepare_record, read_record
 
+pytestmark = pytest.mark.slow
+
 SECONDS = float(os.environ.get("CLAIM_SECONDS", size(5, thorough=8)))
 CLAIMERS = size(6, thorough=10)
 KEYS = [f"key{number:02}" for number in range(20)]

@@ -15,7 +15,7 @@ from django_durable.worker.services.base import Service, ServiceThread
 from django_durable.worker.signals import Wakeup
 from django_durable.worker.worker import WorkerThreads
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 LONGEST = 30
 THREADS = 10
 TURNS = 50

@@ -10,6 +10,8 @@ from tests.support.workers import are_all, hits
 from tests.testapp.lifecycle_workflows import run_agent
 from tests.testapp.models import Probe
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 
 def test_after_a_worker_is_killed_its_agent_repeats_only_the_interrupted_tool_call(start):
     run = run_agent.enqueue()

@@ -11,6 +11,8 @@ from tests.support.sizes import draw_seeds
 from tests.support.waiting import GLANCE
 from tests.workflows.replay.asyncio_trials import Trials, choose_programs
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 LIFETIMES = (0.2, 1.5)  # the range of seconds for which a worker executes runs
 KILLS = 3  # at least
 

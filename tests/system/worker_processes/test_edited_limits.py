@@ -13,6 +13,8 @@ from tests.support.workers import are_all, open_gate
 from tests.testapp.lifecycle_workflows import gated
 from tests.testapp.models import Probe
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 
 def entered() -> int:
     return Probe.objects.filter(ev="enter").count()

@@ -24,6 +24,8 @@ from tests.testapp.lifecycle_workflows import (
 from tests.testapp.models import Ledger, Probe
 from tests.testapp.workflows import echo
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 ROLE = "durable_few_connections"
 RUNS = size(30, thorough=60)
 MINUTE = 60.0

@@ -16,7 +16,7 @@ from tests.testapp.long_workflows import (
 )
 from tests.testapp.models import Ledger, Probe
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 RESTARTS = size(4, thorough=8, nightly=20)
 WORKFLOWS = [sync_sequence] * 3 + [async_sequence, gathered_steps, gathered_branches]

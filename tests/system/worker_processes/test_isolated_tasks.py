@@ -12,6 +12,8 @@ from tests.support.child_processes import is_running
 from tests.support.waiting import until
 from tests.testapp.models import Customer, Ledger, Probe
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 
 @pytest.fixture
 def jobs(settings):

@@ -2,12 +2,16 @@
 
 from collections import Counter
 
+import pytest
+
 from django_durable import Status, retrieve
 from django_durable.models import EventHistory, Message, StreamEntry, WorkflowStatus
 from tests.stages import only_if_thorough
 from tests.support.waiting import until
 from tests.testapp.matrix_workflows import ASYNC_MOMENTS, MOMENTS, everything, everything_async, helper
 from tests.testapp.models import Ledger, Probe
+
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 WORKERS = 3
 ASYNC_RESULT = [None, ["trace", 1, None, None], [None, None], 2, [[4, 6], True], ["to myself", None], True]

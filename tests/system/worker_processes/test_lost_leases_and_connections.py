@@ -14,6 +14,8 @@ from tests.testapp.hosted_workflows import acall, call, read_marks
 from tests.testapp.lifecycle_workflows import gated, gated_books, six_steps
 from tests.testapp.models import Ledger, Probe
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 
 def entered() -> int:
     return Probe.objects.filter(ev="enter").count()

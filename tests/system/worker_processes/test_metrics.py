@@ -11,6 +11,8 @@ from tests.support.waiting import until
 from tests.support.workers import are_all
 from tests.testapp.lifecycle_workflows import six_steps
 
+pytestmark = pytest.mark.slow
+
 pytest.importorskip("prometheus_client")
 
 

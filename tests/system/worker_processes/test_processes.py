@@ -4,6 +4,8 @@ import os
 import signal
 import time
 
+import pytest
+
 from django_durable import Status
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.worker.signals import SAME_REQUEST
@@ -11,6 +13,8 @@ from tests.support.waiting import LONGEST, until
 from tests.support.workers import are_all, open_gate
 from tests.testapp.lifecycle_workflows import gated, six_steps
 from tests.testapp.models import Probe
+
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 def pids() -> set[int]:

@@ -15,7 +15,7 @@ from tests.system.worker_processes.proxy import Proxy
 from tests.testapp.lifecycle_workflows import killer, only_gate
 from tests.testapp.models import Probe
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 def entered() -> int:

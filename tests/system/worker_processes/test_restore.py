@@ -8,7 +8,7 @@ from tests.stages import thorough_cases
 from tests.system.production_stack.processes import Project, until
 from tests.system.production_stack.servers import Postgres
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 SETTINGS = """
 from celery import Celery

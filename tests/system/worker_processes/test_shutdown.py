@@ -16,6 +16,8 @@ from tests.support.workers import LEASE, are_all, hits, open_gate
 from tests.testapp.lifecycle_workflows import gated, only_gate, six_steps
 from tests.testapp.models import Probe
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 STORM = [0.0, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1.0, 1.2, 1.5]
 
 
@@ -75,7 +77,6 @@ def test_a_second_signal_releases_the_runs_at_once(start, number, code):
     assert columns("status", "claims") == [(Status.ENQUEUED, 0)]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("send", [os.kill, os.killpg], ids=["one process", "every process"])
 @pytest.mark.parametrize(
     "arguments",

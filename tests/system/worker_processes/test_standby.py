@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+import pytest
 from django.db import connection
 
 from django_durable import Status
@@ -10,6 +11,8 @@ from tests.support.waiting import until
 from tests.support.workers import are_all, open_gate, terminate_backends
 from tests.testapp.lifecycle_workflows import gated_books, six_steps
 from tests.testapp.models import Ledger, Probe
+
+pytestmark = pytest.mark.slow
 
 
 @contextmanager

@@ -6,7 +6,7 @@ from django_durable import health
 from tests.support.waiting import LONGEST, until
 from tests.testapp.hosted_workflows import call, read_marks
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 @pytest.mark.parametrize(("limit", "isolated"), [("--max-memory=1", "reuse"), ("--max-tasks=1", False)])

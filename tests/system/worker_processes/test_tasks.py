@@ -14,6 +14,8 @@ from tests.support.waiting import until
 from tests.support.workers import hits, open_gate
 from tests.testapp.models import Probe
 
+pytestmark = pytest.mark.slow
+
 
 def test_the_task_of_a_killed_worker_starts_again_at_its_first_line(start: Any, settings: Any) -> None:
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}

@@ -24,7 +24,7 @@ from tests.support.waiting import until
 from tests.support.workers import open_gate
 from tests.testapp.models import Customer, Probe
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 PAUSE = 2  # seconds of each sleep and delay
 TOLERANCE = 1.6  # seconds. It allows for a busy machine, but not for a pause that is counted by mistake.

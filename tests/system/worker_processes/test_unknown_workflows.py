@@ -6,6 +6,8 @@ from django_durable import workflow
 from django_durable.models import Queue, WorkflowStatus
 from tests.testapp.workflows import echo
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 BACKLOG = 3000
 
 

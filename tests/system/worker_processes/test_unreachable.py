@@ -19,6 +19,8 @@ from tests.testapp.hosted_workflows import acall, call, call_in_body, read_marks
 from tests.testapp.lifecycle_workflows import gated, six_steps
 from tests.testapp.models import Ledger, Probe
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 
 @pytest.fixture
 def proxy(transactional_db: None, tmp_path: Path) -> Iterator[Proxy]:

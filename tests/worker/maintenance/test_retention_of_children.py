@@ -9,7 +9,7 @@ from django_durable import Status, continue_as_new, recv, retrieve, send, set_ev
 from django_durable.models import WorkflowStatus
 from django_durable.worker.maintenance.retention import Pruner
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 DAY = 86_400.0
 is_down: list[bool] = []
 

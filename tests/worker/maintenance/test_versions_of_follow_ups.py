@@ -8,7 +8,7 @@ from django.core.management import call_command
 from django_durable import Status, control, recv, send, step, workflow
 from tests.factories import ExecutorFactory
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from django_durable.testing import drain
 from tests.support.event_loop import worker  # noqa: F401
 from tests.support.waiting import LONGEST, until
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 WAYS = {
     "to_thread": asyncio.to_thread,

@@ -17,7 +17,7 @@ from tests.support.waiting import LONGEST, until
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 
 @pytest.fixture
@@ -260,7 +260,6 @@ def test_an_async_run_is_requeued_if_the_event_loop_is_too_blocked_to_start_it(
     assert run.result(timeout=LONGEST)
 
 
-@pytest.mark.slow
 def test_a_background_worker_restarts_at_max_tasks(start_worker, caplog):
     caplog.set_level("INFO", "django_durable")
     runs = [echo.enqueue(number) for number in range(5)]

@@ -17,7 +17,7 @@ from django_durable.worker.services.base import (
 from tests.support.still_clock import StillClock
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 LONGEST = 30
 
 

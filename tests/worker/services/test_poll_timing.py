@@ -12,7 +12,7 @@ from tests.support.still_poller import ready
 from tests.system.races.stage import held
 from tests.worker.fleet import MODULES, Fleet
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 @pytest.fixture(autouse=True)

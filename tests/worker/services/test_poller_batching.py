@@ -16,7 +16,7 @@ from tests.support.still_clock import StillClock
 from tests.support.still_poller import POLLING, Watch, ready
 from tests.support.worker_jobs import claim_ready, submit
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 SLOTS = 10
 
 

@@ -13,7 +13,7 @@ from tests.factories import QueueFactory, WorkflowFactory
 from tests.support.still_poller import Watch, ready
 from tests.support.waiting import LONGEST
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 def sleeper(seconds: float = -1.0, queue: str = "default", **options: object) -> WorkflowStatus:

@@ -23,7 +23,7 @@ from tests.support.worker_jobs import submit
 from tests.support.writers import StandaloneWriter
 from tests.worker.results import checkpoint, claimed, desk, statuses, write
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 __all__ = ["desk"]
 LONGEST = 30
 

@@ -10,7 +10,7 @@ from django_durable.testing import fail_step
 from tests.factories import WorkflowFactory
 from tests.support.worker_jobs import claim_ready, end_delays, execute_claimed
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 @step

@@ -22,7 +22,7 @@ from django_durable import (
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 LOOKS = {
     "gather": lambda: gather(control.handle("late")),

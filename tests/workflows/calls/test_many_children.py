@@ -16,7 +16,7 @@ from tests.support.parents import (
     start_parent,
 )
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.rotating]
 
 
 @pytest.fixture

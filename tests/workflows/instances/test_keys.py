@@ -22,7 +22,7 @@ from tests.workflows.instances.steps import (
     strict_only,
 )
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}

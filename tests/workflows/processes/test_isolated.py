@@ -48,6 +48,8 @@ from tests.support.still_clock import StillClock
 from tests.support.waiting import until
 from tests.testapp.models import Customer
 
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
+
 
 @pytest.fixture(autouse=True)
 def _as_in_production(monkeypatch):

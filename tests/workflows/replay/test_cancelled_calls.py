@@ -14,7 +14,7 @@ from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.support.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 calls: list[str] = []
 
 

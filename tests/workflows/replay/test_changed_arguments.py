@@ -32,7 +32,7 @@ from tests.support.declarations import undeclare
 from tests.testapp.models import Customer
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 Point = namedtuple("Point", "x y")
 Color = Enum("Color", "RED BLUE")

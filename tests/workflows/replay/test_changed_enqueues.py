@@ -11,7 +11,7 @@ from django_durable.tasks import task
 from django_durable.testing import drain
 from tests.support.declarations import undeclare
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 effects = []
 

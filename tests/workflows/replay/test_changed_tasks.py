@@ -9,7 +9,7 @@ from django_durable import Status, apatch, arecv, control, keyed, recv, send, sl
 from django_durable.exceptions import CallLeftBehind, UnexpectedStep
 from django_durable.testing import freeze
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 hits: list[str] = []
 
 

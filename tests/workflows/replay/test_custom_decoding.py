@@ -9,7 +9,7 @@ from django_durable import aget_event, arecv, asend, aset_event, send, step, wor
 from django_durable.models import Queue
 from django_durable.payloads import supported_types
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 class Sku(str):

@@ -43,7 +43,7 @@ from tests.workflows.replay.everyday_shop import (
     send_messages,
 )
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 # The edits that can't be detected, and the orders for which each one must go wrong.
 UNDETECTABLE = {

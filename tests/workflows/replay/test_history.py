@@ -24,7 +24,7 @@ from django_durable.workflows.runtime import driver
 from django_durable.workflows.state.host import Host
 from tests.support.worker_jobs import claim_ready
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 STEPS = 20
 price = [1]
 

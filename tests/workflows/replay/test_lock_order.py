@@ -9,7 +9,7 @@ from django_durable import Status, arecv, asleep, step, workflow
 from django_durable.testing import advance, freeze
 from django_durable.testing import drain as drain_all
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 seen: list[list[str]] = []
 
 

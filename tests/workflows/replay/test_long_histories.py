@@ -8,7 +8,7 @@ from django_durable.workflows.runtime import guards
 from tests.support.parents import WAYS, start_parent
 from tests.support.sizes import size
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = [pytest.mark.django_db, pytest.mark.slow, pytest.mark.rotating]
 LONG = size(50, thorough=guards.LONG_HISTORY)
 
 

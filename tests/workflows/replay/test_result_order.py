@@ -17,7 +17,7 @@ from django_durable.testing import freeze
 from django_durable.workflows.replay.records import as_replayed, replayed
 from tests.support.event_loop import worker  # noqa: F401
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 ORDER = [2, 0, 3, 1]
 gates: dict[int, asyncio.Event] = {}
 left: list[int] = []

@@ -5,7 +5,7 @@ import pytest
 from django_durable import step, workflow
 from django_durable.testing import drain, fail_step
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 def warnings(caplog, event):

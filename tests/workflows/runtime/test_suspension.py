@@ -9,7 +9,7 @@ from asgiref.sync import sync_to_async
 from django_durable import Status, arecv, continue_as_new, control, send, step, workflow
 from django_durable.testing import drain
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 async def from_a_queue():

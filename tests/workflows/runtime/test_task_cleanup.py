@@ -12,7 +12,7 @@ from django_durable.testing import shift
 from django_durable.workflows.runtime import tasks as tasks_module
 from django_durable.workflows.runtime.tasks import ignore_control_flow
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 @step

@@ -19,6 +19,8 @@ from tests.support.crashes import die
 from tests.support.lenient_runs import make_lenient
 from tests.support.worker_jobs import claim_ready, execute_claimed, recover_all
 
+pytestmark = pytest.mark.slow
+
 tries: list[int] = []
 
 

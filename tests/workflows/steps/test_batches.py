@@ -36,7 +36,7 @@ from django_durable.workflows.steps import batches
 from tests.support.crashes import die
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 seen = []  # the primary keys of each call of a step, even if it was rolled back
 faults = {}  # what the step does after its writes, by the number of its call
