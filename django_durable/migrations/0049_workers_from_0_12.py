@@ -2,7 +2,7 @@ from django_durable.migrations._schema import OnlineMigration, ReplaceFunctions,
 
 
 class Migration(OnlineMigration):
-    """Deny a lease to the workers before 0.12.0."""
+    """Deny a lease to the workers before 0.12.0, and keep those of 0.12.0 from frozendicts."""
 
     dependencies = [
         ("durable", "0048_templates_of_schedules"),
@@ -10,5 +10,5 @@ class Migration(OnlineMigration):
 
     operations = [
         RunStatements("lock_runs", None),
-        ReplaceFunctions("3be8ed5d8381"),
+        ReplaceFunctions("837aaabff17d"),
     ]

@@ -56,7 +56,7 @@ def test_a_decorator_keeps_the_attributes_of_a_function_unless_they_clash_with_i
     for made in (declare(pack, queue="mail"), step(name="pack", max_attempts=3)(pack)):
         assert made.short_description == "a task"
         assert made.__doc__ == "Pack it."
-        assert str(inspect.signature(made)) == "(item: 'str') -> 'str'"
+        assert str(inspect.signature(made)) == "(item: str) -> str"
         assert made.declaration.function is pack
         assert made.name in ("likeness.0", "pack")
     made = declare(pack, queue="mail")

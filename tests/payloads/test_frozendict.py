@@ -5,9 +5,7 @@ import json
 import pytest
 
 from django_durable import control, recv, step, workflow
-from django_durable.core import formats
 from django_durable.inspection.payloads import format_value
-from django_durable.models import WorkflowStatus
 from django_durable.payloads.redaction import redacted
 from django_durable.payloads.serializer import decode_error, encode_error, json_serializer
 from django_durable.runs.fingerprints import dump_call, normalize_call
@@ -75,14 +73,3 @@ def test_it_is_redacted_and_shown_as_a_dict(settings):
     assert format_value(stored) == '{"order": {"price": 10}}'
     settings.DURABLE = {"REDACT": f"{__name__}.hide_price"}
     assert format_value(redacted(stored, "frozen.sell", "output")) == '[{"price": "hidden"}]'
-
-
-@pytest.mark.django_db
-def test_a_run_with_one_in_its_arguments_is_kept_from_older_workers():
-    runs = [
-        sell.enqueue(ORDER),
-        *sell.enqueue_many([((), frozendict(order=ORDER))]),
-        sell.enqueue(dict(ORDER)),
-    ]
-    required = [WorkflowStatus.objects.get(pk=run.id).headers.get("min_format") for run in runs]
-    assert required == [formats.current(), formats.current(), None]

@@ -57,6 +57,16 @@ def charge(price, entry):
     raise Declined(price)
 
 
+@workflow(name="mixed.echo")
+def echo(value):
+    return [django_durable.__version__, value]
+
+
+@workflow(name="mixed.echo_message")
+def echo_message():
+    return [django_durable.__version__, recv()]
+
+
 @workflow(name="mixed.once")
 def once(entry="once"):
     return book(entry)

@@ -5,7 +5,7 @@
 CREATE OR REPLACE FUNCTION durable_check_format() RETURNS trigger
 LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
-    required int := OLD.headers ->> 'min_format';
+    required int := greatest((OLD.headers ->> 'min_format')::int, 13);
     retry_at timestamptz := clock_timestamp()
         + least(greatest((clock_timestamp() - OLD.created_at) / 10, interval '5 seconds'), interval '10 minutes');
 BEGIN
@@ -35,7 +35,11 @@ BEGIN
 END
 $$;
 
--- Every worker has at least format 12, so stored runs with a lower `min_format` need no check.
+-- Every worker has at least format 12, so stored runs with a lower `min_format` need no check. Format 12 would fail a run
+-- with a frozendict in its arguments. No header can say so, because a worker of that format may fire the run's schedule.
 CREATE OR REPLACE TRIGGER durable_check_format BEFORE UPDATE OF claim_token ON durable_workflow_status
-FOR EACH ROW WHEN (OLD.claim_token IS NULL AND NEW.claim_token IS NOT NULL AND OLD.headers -> 'min_format' > '12')
+FOR EACH ROW WHEN (
+    OLD.claim_token IS NULL AND NEW.claim_token IS NOT NULL
+    AND (OLD.headers -> 'min_format' > '12' OR strpos(OLD.input, '"durable.frozendict"') > 0)
+)
 EXECUTE FUNCTION durable_check_format();
