@@ -5,6 +5,7 @@ its package.
 """
 
 import gc
+from functools import cache
 from http.client import HTTPMessage
 from importlib import import_module
 from io import BytesIO
@@ -12,8 +13,9 @@ from types import SimpleNamespace
 from typing import Any
 from urllib.error import HTTPError
 
+from django_durable.core.observed_calls import after_calls
 from django_durable.payloads.classes import check_type
-from django_durable.payloads.error_classes import CLASS_FACTORIES
+from django_durable.payloads.error_classes import CLASS_FACTORIES, adopt_new_classes
 from django_durable.payloads.error_state import TEXT, register_exception
 
 LOG_ENTRY = ("message", "line", "column", "filename", "level_name", "domain_name", "type_name")
@@ -63,7 +65,7 @@ def _read_type_checker(name: str) -> Any:
 class ResponseBody(BytesIO):
     """The body of a urllib HTTPError, which stays readable after the error has been closed.
 
-    From Python 3.14, an HTTPError that isn't closed emits a ResourceWarning, even if its body is in memory.
+    An HTTPError that isn't closed emits a ResourceWarning, even if its body is in memory.
     """
 
     def close(self) -> None:
@@ -110,6 +112,15 @@ def _make_botocore_classes() -> None:
     kind = import_module("botocore.client").BaseClient
     for client in [each for each in gc.get_objects() if issubclass(type(each), kind)]:
         _ = client.exceptions
+    _observe_botocore_clients()
+
+
+@cache
+def _observe_botocore_clients() -> None:
+    """Let a restored error match a client that the `except` clause itself creates."""
+    base = import_module("botocore.exceptions").ClientError
+    factory = "botocore.errorfactory:ClientExceptionsFactory._create_client_exceptions"
+    after_calls(factory, lambda *_: adopt_new_classes(base))
 
 
 CLASS_FACTORIES["botocore.errorfactory"] = _make_botocore_classes

@@ -10,7 +10,7 @@ from django_durable.models import Limit, Queue, Schedule, WorkflowStatus
 from django_durable.payloads import serializer
 from tests.admin.rendered_forms import RenderedForm, list_messages
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 ADMIN = "/admin/durable/"
 MINUTE = timedelta(minutes=1)

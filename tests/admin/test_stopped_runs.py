@@ -14,7 +14,7 @@ from tests.factories import ExecutorFactory
 from tests.support.run_page import page, shown
 from tests.support.stopped_runs import declare_with_undo, refuse_step, stop_at_changed_arguments
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 LIST = "/admin/durable/workflowstatus/"
 WARNING = "won't execute again"

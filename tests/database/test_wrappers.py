@@ -11,7 +11,7 @@ from django_durable import Status, control, recv, send, step, workflow
 from django_durable.testing import drain
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 TEXT = "100% 'sure' %s %(a)s"
 FIRST = "SELECT set_config('shop.label', 'ada', true); {}"

@@ -25,7 +25,7 @@ from tests.factories import ExecutorFactory
 from tests.support.stopped_runs import declare_with_undo
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 KEY = "endpoint:7"
 ORDERED = {"limit_key": KEY, "ordered": True}
@@ -143,7 +143,6 @@ def test_a_run_that_hangs_holds_up_its_line():
     assert seen == [0, 1]
 
 
-@pytest.mark.slow
 def test_every_report_names_the_key_and_the_time(admin_client):
     head = line_up(declare(lambda: post()), behind=30)
     assert KEY in manage("durable_status")

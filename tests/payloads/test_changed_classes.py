@@ -12,6 +12,7 @@ from django_durable.exceptions import PayloadUnreadable, StepRetriesExhausted, W
 from django_durable.models import WorkflowStatus
 from django_durable.payloads.serializer import decode_error, encode_error
 from django_durable.testing import drain
+from tests.testapp.models import Account, Place
 
 SEEN = []
 
@@ -110,6 +111,39 @@ def test_an_error_inside_another_is_imported_and_never_replaced(wrap, unwrap, tm
         decode_error(text, in_body=True)
     assert isinstance(decode_error(text), Exception)
     del sys.modules["late_quota"]
+
+
+def test_a_suppressed_context_needs_no_class(monkeypatch):
+    outer = KeyError("k")
+    outer.__context__, outer.__suppress_context__ = QuotaError(), True
+    text = encode_error(outer)
+    monkeypatch.delitem(globals(), "QuotaError")
+    assert type(decode_error(text, in_body=True)) is KeyError
+
+
+@pytest.mark.parametrize("is_from_0_12", [False, True])
+@pytest.mark.parametrize("relation", [Account.owner, Place.restaurant], ids=["forward", "reverse"])
+def test_the_error_of_a_relation_is_found_before_django_has_created_it(relation, is_from_0_12, monkeypatch):
+    record = json.loads(encode_error(relation.RelatedObjectDoesNotExist()))
+    if is_from_0_12:
+        del record["unnamed"]
+    monkeypatch.delitem(vars(relation), "RelatedObjectDoesNotExist")  # as in a new process
+    assert type(decode_error(json.dumps(record), in_body=True)) is relation.RelatedObjectDoesNotExist
+
+
+def make_http_error():
+    class HTTPError(Exception):
+        pass
+
+    return HTTPError
+
+
+NotFound, Conflict = make_http_error(), make_http_error()
+
+
+@pytest.mark.parametrize("kind", [NotFound, Conflict])
+def test_the_classes_of_one_factory_are_told_apart_by_their_global_names(kind):
+    assert type(decode_error(encode_error(kind()), in_body=True)) is kind
 
 
 def test_an_error_from_a_factory_matches_every_class_of_its_name_and_of_its_bases():

@@ -8,6 +8,8 @@ import pytest
 from django_durable.exceptions import PayloadUnreadable
 from django_durable.payloads.serializer import decode, decode_error
 
+pytestmark = pytest.mark.slow
+
 ENUM = "import enum\nclass Colour(enum.Enum):\n    RED = 1\n"
 ACTS = "print('running')\n"
 
@@ -100,3 +102,15 @@ def test_a_submodule_of_a_loaded_package_is_imported_only_if_it_defines_the_clas
     assert red("late.types").name == "RED"
     with pytest.raises(PayloadUnreadable, match="startup"):
         red("late.script")
+
+
+def test_a_module_that_its_own_package_imports_is_not_a_script(project):
+    generated = "import enum\nfor name in ['Colour']:\n    globals()[name] = enum.Enum(name, 'RED')\n"
+    project({"late/__init__.py": "", "late/api.py": "from . import types", "late/types.py": generated})
+    assert red("late.types").name == "RED"
+
+
+def test_a_module_that_a_setting_names_is_not_a_script(project, settings):
+    project({"late.py": ENUM + ACTS})
+    settings.GATEWAYS = {"default": {"BACKEND": "late.Gateway"}}
+    assert red("late").name == "RED"

@@ -9,6 +9,7 @@ from urllib.error import HTTPError
 import pytest
 
 from django_durable import json_serializer, register_exception
+from django_durable.core import observed_calls
 from django_durable.exceptions import PayloadUnreadable
 from django_durable.payloads.errors import Purpose, describe, restore
 
@@ -98,6 +99,8 @@ def test_a_restored_botocore_error_matches_the_exception_class_of_a_newly_create
     text = describe(client().exceptions.NoSuchKey(response, "GetObject"))
     fresh = client()  # whose classes are made only when they are asked for
     back = restore(text, Purpose.CATCH)
+    observed_calls.start()
+    assert isinstance(back, client().exceptions.NoSuchKey)  # as if the `except` clause created its client
     assert isinstance(back, fresh.exceptions.NoSuchKey)
     assert isinstance(back, botocore.exceptions.ClientError)
     assert (back.response, back.operation_name) == (response, "GetObject")

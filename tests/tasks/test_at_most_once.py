@@ -32,7 +32,7 @@ from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
 from tests.support.waiting import until
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 commits = pytest.mark.django_db(transaction=True)
 
 BACKEND = "django_durable.tasks.DurableBackend"

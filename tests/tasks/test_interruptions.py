@@ -25,7 +25,7 @@ from tests.support.crashes import die, lose_connection
 from tests.support.run_page import page
 from tests.support.waiting import LONGEST
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 LIST = "/admin/durable/workflowstatus/"
 DAY = 86_400

@@ -39,7 +39,7 @@ from tests.support.event_loop import worker as worker
 from tests.support.waiting import until
 from tests.testapp.models import Owner
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 HOUR = 3600
 
 

@@ -24,7 +24,7 @@ from tests.workflows.instances.steps import (
     start,
 )
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 def assert_waits(function, *args, error=NeedsStep, match=None):

@@ -11,7 +11,7 @@ from django_durable import Handle, Status, arecv, control, recv, send, step, wor
 from django_durable.exceptions import ArgumentsChanged, CallLeftBehind, NeedsStep, UnexpectedStep
 from django_durable.testing import advance, drain
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 effects = []
 

@@ -27,7 +27,7 @@ from django_durable.testing import crash_at, drain, shift
 from django_durable.testing.draining import EndlessDrain
 from tests.support.declarations import undeclare
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 keys = []
 effects = []
@@ -105,7 +105,6 @@ EDITS = {
 
 
 @pytest.mark.parametrize("edit", EDITS)
-@pytest.mark.slow
 def test_another_call_in_its_place_stops_the_run_until_the_code_is_restored(begun, edit):
     charge, run = begun
     deploy(lambda: EDITS[edit](charge))

@@ -15,7 +15,7 @@ from django_durable.models.limit import RateWaiter
 from django_durable.testing import drain, shift
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 HOUR = 3600
 KEYS = {"limit_key": "api:1", "partition_key": "acme"}
@@ -100,7 +100,6 @@ def test_a_requested_retry_counts_too(provider, set_rate, error):
     assert (count_calls_each_hour(provider, 3), run.status) == ([1, 1, 1], Status.SUCCEEDED)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_async", [False, True])
 def test_each_of_several_concurrent_steps_takes_its_own_start(provider, set_rate, is_async):
     set_rate(2, HOUR)
@@ -205,7 +204,6 @@ def test_a_step_that_cannot_suspend_its_run_waits_in_place(provider, set_rate, c
     assert all((second - first).total_seconds() >= 0.1 for first, second in pairwise(starts))
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_retries_in_a_transaction_still_count_after_its_rollback(provider):
     Limit.objects.set("api:1", rate_limit=10, rate_period=HOUR)
