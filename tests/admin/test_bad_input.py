@@ -10,7 +10,7 @@ from django_durable.models import Limit, Queue
 from tests.admin.runs import run_in
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 MODELS: dict[str, Any] = {
     "workflowstatus": run_in,

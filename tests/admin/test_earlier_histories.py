@@ -14,7 +14,7 @@ from django_durable.schedules.declare import declared
 from tests.releases.dumps import DUMPS, choose_dumps, restored
 from tests.releases.stored_schedules import declare
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 @pytest.fixture

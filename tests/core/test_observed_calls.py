@@ -10,6 +10,8 @@ from django_durable.core import observed_calls
 from tests.system.production_stack.processes import Project
 from tests.system.production_stack.servers import Postgres
 
+pytestmark = pytest.mark.rotating
+
 CODE = """
 import threading
 from concurrent.futures import ThreadPoolExecutor

@@ -22,7 +22,7 @@ from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.testapp.models import Customer, Order
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from example_project import devdb
 from example_project.database import database
 from tests.system.production_stack.processes import until
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 SHOW_FSYNC = "import os, psycopg; print(*psycopg.connect({}).execute('SHOW fsync').fetchone())"
 

@@ -75,3 +75,8 @@ def test_every_other_exception_is_a_durable_error():
     own = {kind for kind in classes if kind.__module__ == exceptions.__name__}
     assert {kind for kind in own if not issubclass(kind, exceptions.DurableError)} == CONTROL_FLOW
     assert issubclass(exceptions.DurableError, Exception)
+
+
+@pytest.mark.parametrize("name", ["NeedsStep", "NeedsWorkflow", "NeverAwaited", "UnsavedChanges"])
+def test_one_base_class_catches_the_breaches_of_the_rules(name):
+    assert issubclass(getattr(exceptions, name), exceptions.RuleViolation)

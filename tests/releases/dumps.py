@@ -42,7 +42,7 @@ def new_database(template: str = "template1") -> Iterator[str]:
     """Use a new database instead of the tests' own, and yield its name."""
     name, own = f"released_{os.getpid()}_{next(_numbers)}", connection.settings_dict["NAME"]
     connection.close()
-    _administer("CREATE DATABASE {} TEMPLATE {}", name, template)
+    _administer("CREATE DATABASE {} TEMPLATE {} STRATEGY FILE_COPY", name, template)
     connection.settings_dict["NAME"] = name
     try:
         yield name

@@ -490,7 +490,8 @@ def fill_rules() -> None:
     for name, waits in ("waiting parent", True), ("ended parent", False):
         r.delegate.using(queue=r.QUEUE, id=name, timeout=CENTURY / 2).enqueue(name, waits=waits)
         runs.append(f"heir of {name}")
-    with override_settings(EMAIL_BACKEND="django.core.mail.backends.dummy.EmailBackend"), freeze():
+    mailers = {"default": {"BACKEND": "django.core.mail.backends.dummy.EmailBackend"}}
+    with override_settings(MAILERS=mailers), freeze():
         with patch.object(r, "PRICE", 10):
             drain(r.QUEUE)
         send(sale, None)

@@ -109,6 +109,7 @@ def migrated(request, django_db_blocker) -> Iterator[str]:
 @pytest.fixture(autouse=True)
 def _opened(migrated, django_db_blocker, settings, _only_the_declarations_of_the_project) -> Iterator[None]:
     settings.TASKS = TASKS
+    settings.MAILERS = {"default": {"BACKEND": "django.core.mail.backends.locmem.EmailBackend"}}
     declare()
     with django_db_blocker.unblock(), new_database(template=migrated):
         yield

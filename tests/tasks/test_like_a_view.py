@@ -12,7 +12,7 @@ from django_durable.models import AppVersion, Message, Queue, WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.stages import thorough_cases
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = [pytest.mark.django_db, pytest.mark.slow, pytest.mark.rotating]
 
 
 @workflow(name="like_a_view.a")

@@ -16,7 +16,7 @@ from tests.support.child_processes import burst
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.rotating]
 commits = pytest.mark.django_db(transaction=True)
 
 DAY = 86_400

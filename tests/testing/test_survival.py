@@ -18,7 +18,7 @@ from django_durable.testing import aassert_survives, assert_survives, drain, eag
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import book, echo
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 BOOK = f"step {book.name!r}"
 
 

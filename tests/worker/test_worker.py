@@ -31,7 +31,7 @@ from tests.support.waiting import until
 from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo, two_steps
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 LONGEST = 30
 
 

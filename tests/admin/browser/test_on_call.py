@@ -14,7 +14,7 @@ from django_durable.models import Executor, Message, WorkflowStatus
 from django_durable.testing import drain
 from tests.stages import only_if_thorough
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("browser")]
 
 
 def count(status, **filters):

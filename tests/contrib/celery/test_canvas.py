@@ -22,6 +22,8 @@ from tests.contrib.celery.project import (
 )
 from tests.support.crashes import die
 
+pytestmark = pytest.mark.rotating
+
 CANVASES = {
     "chain": (lambda: add.s(1, 1) | add.s(1) | echo.s(), [3]),
     "chain to a group": (lambda: add.s(1, 1) | group(echo.s(), echo.s()), [2, 2]),

@@ -26,7 +26,7 @@ from tests.support.commands import command
 from tests.support.crashes import die
 from tests.support.lenient_runs import make_lenient
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 commits = pytest.mark.django_db(transaction=True)
 DEATH, TIMEOUT = StepProcessDied("attempt", -9), StepTimeout("attempt", 1)

@@ -32,7 +32,7 @@ from tests.contrib.celery import project
 from tests.support.modules import make_module
 from tests.testapp.models import Customer
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 MARKER = "hunter2"
 SECRET = {"token": MARKER, "note": "harmless"}

@@ -7,6 +7,8 @@ import pytest
 
 from tests.support.projects import add_celery
 
+pytestmark = pytest.mark.rotating
+
 SETTINGS = """
 DURABLE["LEASE"] = 3
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}

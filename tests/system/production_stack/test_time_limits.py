@@ -22,7 +22,12 @@ from django_durable import Status, step, workflow
 from django_durable.tasks import task
 from django_durable.testing import drain
 
-pytestmark = pytest.mark.django_db
+pytestmark = [
+    pytest.mark.django_db,
+    pytest.mark.filterwarnings(
+        "ignore:.asyncio.iscoroutinefunction. is deprecated:DeprecationWarning:backoff"
+    ),
+]
 
 
 @step

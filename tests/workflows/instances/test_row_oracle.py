@@ -25,7 +25,7 @@ from tests.support.sizes import size
 from tests.testapp.models import Account, Owner
 from tests.workflows.instances.row_programs import ARGUMENTS, MAX_ATTEMPTS, Call, Program, Script, generate
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 
 class Version(NamedTuple):
