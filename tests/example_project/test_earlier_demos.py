@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.example_project.project import Shop
-from tests.releases.old_code import extract
+from tests.releases.old_code import extract, install_libraries
 from tests.stages import only_if_thorough
 
 pytestmark = [pytest.mark.slow, only_if_thorough]
@@ -43,7 +43,7 @@ EXPECTED_ERRORS = ("CardDeclined", "OutOfStock", "CatalogueChanged", "out of ser
 def leave_runs(shop: Shop, release: str) -> None:
     old = extract(release, "example_project")
     environ = {
-        "PYTHONPATH": os.pathsep.join([str(old), str(old / "example_project")]),
+        "PYTHONPATH": os.pathsep.join(map(str, [old, old / "example_project", install_libraries()])),
         "DJANGO_SETTINGS_MODULE": "example_project.settings",
         "SHOP_GATEWAY_SECONDS": "0",
     }

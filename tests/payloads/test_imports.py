@@ -43,8 +43,6 @@ def red(module):
         ("late.types", {"late/__init__.py": "", "late/types.py": ENUM}),
         ("late.domain.types", {"late/domain/types.py": ENUM}),
         ("late", {"late.py": "lazy from late_new import Colour\n", "late_new.py": ENUM}),
-        ("late.types", {"late/__init__.py": ACTS, "late/types.py": ENUM + ACTS}),
-        ("late", {"late/__init__.py": f"from .types import *\n{ACTS}", "late/types.py": ENUM}),
     ],
     ids=[
         "module",
@@ -54,8 +52,6 @@ def red(module):
         "package",
         "namespace",
         "moved lazily",
-        "library",
-        "re-exported",
     ],
 )
 def test_decoding_imports_a_class_from_outside_the_installed_apps(project, module, files):
@@ -71,10 +67,22 @@ def test_decoding_imports_a_class_from_outside_the_installed_apps(project, modul
         ("late", {"late.py": "from os import getpid as Colour\npid = Colour()\n"}),
         ("late", {"late.py": "class Colour: ...\nprinted = print('running')\n"}),
         ("late.types", {"late.py": ACTS}),
+        ("late.types", {"late/__init__.py": ACTS, "late/types.py": ENUM}),
+        ("late", {"late/__init__.py": ENUM + ACTS}),
         ("late.script", {"late/script.py": ENUM + ACTS}),
         ("late.__main__", {"late/__init__.py": "", "late/__main__.py": ENUM}),
     ],
-    ids=["script", "with the class", "imported name", "no base", "as a package", "folder", "main"],
+    ids=[
+        "script",
+        "with the class",
+        "imported name",
+        "no base",
+        "as a package",
+        "parent",
+        "package",
+        "folder",
+        "main",
+    ],
 )
 def test_decoding_never_imports_a_script(project, module, files):
     project(files)
@@ -104,10 +112,28 @@ def test_a_submodule_of_a_loaded_package_is_imported_only_if_it_defines_the_clas
         red("late.script")
 
 
-def test_a_module_that_its_own_package_imports_is_not_a_script(project):
-    generated = "import enum\nfor name in ['Colour']:\n    globals()[name] = enum.Enum(name, 'RED')\n"
-    project({"late/__init__.py": "", "late/api.py": "from . import types", "late/types.py": generated})
-    assert red("late.types").name == "RED"
+GENERATED = "import enum\nfor name in ['Colour']:\n    globals()[name] = enum.Enum(name, 'RED')\n"
+
+
+@pytest.mark.parametrize("is_installed", [True, False], ids=["installed", "imported lazily"])
+@pytest.mark.parametrize(
+    ("module", "files"),
+    [
+        ("late.types", {"late/__init__.py": ACTS, "late/types.py": ENUM + ACTS}),
+        ("late", {"late/__init__.py": f"from .types import *\n{ACTS}", "late/types.py": ENUM}),
+        (
+            "late.types",
+            {"late/__init__.py": "", "late/api.py": "from . import types", "late/types.py": GENERATED},
+        ),
+    ],
+    ids=["defined", "re-exported", "generated"],
+)
+def test_the_classes_of_a_library_are_found(project, module, files, is_installed, tmp_path, monkeypatch):
+    project(files | {"late_user.py": "" if is_installed else "lazy from late import api"})
+    __import__("late_user")
+    if is_installed:
+        monkeypatch.setattr("site.getsitepackages", lambda: [str(tmp_path)])
+    assert red(module).name == "RED"
 
 
 def test_a_module_that_a_setting_names_is_not_a_script(project, settings):

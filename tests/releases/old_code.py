@@ -5,6 +5,7 @@ import compileall
 import io
 import shutil
 import subprocess
+import sys
 import tempfile
 import zipfile
 from functools import cache
@@ -29,6 +30,8 @@ COMMITS = {
     "0.12.0": "001dca16",
 }
 PREVIOUS = "0.12.0"
+# The newest with which the agents of those releases can be imported.
+LIBRARIES = ["pydantic-ai-slim==2.85.0", "pydantic-graph==2.85.0"]
 
 
 @cache
@@ -48,4 +51,14 @@ def extract(release: str, *other_paths: str, compiled: bool = True) -> Path:
         files.extractall(folder)
     if compiled:
         compileall.compile_dir(folder, quiet=1)
+    return folder
+
+
+@cache
+def install_libraries() -> Path:
+    """Return a folder with the libraries of which earlier releases need other versions."""
+    folder = Path(tempfile.mkdtemp(prefix="durable-libraries-"))
+    atexit.register(shutil.rmtree, folder)
+    install = [sys.executable, "-m", "pip", "install", "--quiet", "--no-deps", "--no-compile"]
+    subprocess.run([*install, "--target", folder, *LIBRARIES], check=True)
     return folder

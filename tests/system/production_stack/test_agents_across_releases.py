@@ -1,8 +1,6 @@
 """An agent can move between workers of two releases, even if its provider reuses tool call ids."""
 
 import os
-import subprocess
-import sys
 
 import pytest
 
@@ -13,8 +11,6 @@ pytestmark = only_if_thorough
 
 pytest.importorskip("pydantic_ai", reason="needs the extra pydantic-ai")
 
-# The newest with which the previous release's agents can be imported.
-OLD_LIBRARIES = ["pydantic-ai-slim==2.85.0", "pydantic-graph==2.85.0"]
 WORKFLOWS = """
 from pydantic_ai import Agent, RunContext
 from pydantic_ai.messages import ModelResponse, TextPart, ToolCallPart
@@ -55,10 +51,8 @@ print(__version__, run.result_now, *(call["id"] for call in get_event(run, "appr
 """
 
 
-def test_an_agent_run_can_move_between_workers_of_the_previous_and_the_current_release(project, tmp_path):
-    old, libraries = old_code.extract(old_code.PREVIOUS), tmp_path / "old_libraries"
-    install = [sys.executable, "-m", "pip", "install", "--quiet", "--no-deps", "--no-compile"]
-    subprocess.run([*install, "--target", libraries, *OLD_LIBRARIES], check=True)
+def test_an_agent_run_can_move_between_workers_of_the_previous_and_the_current_release(project):
+    old, libraries = old_code.extract(old_code.PREVIOUS), old_code.install_libraries()
     old_path = os.pathsep.join([str(old), str(libraries), project.environment["PYTHONPATH"]])
     project.write("app/workflows.py", WORKFLOWS)
 
