@@ -1,17 +1,21 @@
 """The package's own threads, which begin with an empty context.
 
 With `-X thread_inherit_context=1`, a plain thread would stay in the run or request that happened to start it.
+`start()` and `submit()` are still called in the caller's context, from which Sentry passes on its tags.
 """
 
 import threading
-from collections.abc import Callable
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor
 from contextvars import Context
+from typing import override
+
+from django_durable import compat
 
 
 class OwnThread(threading.Thread):
     def start(self) -> None:
-        Context().run(super().start)
+        compat.default_to_empty_context(self)
+        super().start()
 
 
 class OwnTimer(OwnThread, threading.Timer):
@@ -19,5 +23,6 @@ class OwnTimer(OwnThread, threading.Timer):
 
 
 class OwnThreadPool(ThreadPoolExecutor):
-    def submit[**P, R](self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
-        return Context().run(super().submit, function, *args, **kwargs)
+    @override
+    def _adjust_thread_count(self) -> None:
+        Context().run(super()._adjust_thread_count)
