@@ -19,7 +19,7 @@ from tests.admin.runs import claim, run_in
 from tests.factories import ExecutorFactory, QueueFactory
 from tests.support.worker_jobs import execute_claimed
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 LIST = "/admin/durable/workflowstatus/"
 
@@ -138,7 +138,6 @@ def test_the_confirmation_page_warns_if_no_worker_can_execute_a_background_bulk_
     assert WorkflowStatus.objects.get(name=bulk.BULK_WORKFLOW).queue == "mail"
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("_few_at_once")
 @pytest.mark.parametrize("count", [2, 3])
 def test_a_bulk_retry_or_cancel_is_listed_in_the_activity_log_of_an_affected_run(admin_client, drain, count):
@@ -164,7 +163,6 @@ def test_the_url_of_an_unknown_admin_command_returns_404(admin_client, address):
     assert admin_client.get(f"{LIST}{address}?status=ERROR").status_code == 404
 
 
-@pytest.mark.slow
 class TestSearchTypeIsPreserved:
     @pytest.fixture(autouse=True)
     def _runs(self):
@@ -222,7 +220,6 @@ def test_a_small_bulk_action_writes_one_admin_log_entry_that_lists_all_its_runs(
     assert "Retry: queue" in admin_client.get("/admin/").text
 
 
-@pytest.mark.slow
 class TestErrorInOneRun:
     @pytest.fixture(autouse=True)
     def _runs(self):

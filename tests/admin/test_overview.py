@@ -18,7 +18,7 @@ from django_durable.testing import drain, shift
 from tests.admin.runs import altered, run_in
 from tests.factories import ExecutorFactory, QueueFactory
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.rotating]
 
 FRONT = "/admin/durable/"
 

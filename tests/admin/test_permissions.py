@@ -12,7 +12,7 @@ from tests.admin.runs import back_off, run_in
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 from tests.support.stopped_runs import stop_at_changed_arguments
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 VIEW = "view_workflowstatus"
 COMMANDED = {

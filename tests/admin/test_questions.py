@@ -15,7 +15,7 @@ from tests.admin.forms import Page, open_form, told
 from tests.admin.runs import altered, run_in
 from tests.support.follow_ups import shop  # noqa: F401
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 RUNS = "/admin/durable/workflowstatus/"
 

@@ -21,7 +21,7 @@ from django_durable.testing import drain
 from tests.admin.runs import altered, call_step, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory, StepFactory, WorkflowFactory
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.rotating]
 
 LIST = "/admin/durable/workflowstatus/"
 

@@ -15,7 +15,7 @@ from tests.admin.runs import altered, back_off, call_step, run_in
 from tests.factories import QueueFactory
 from tests.testapp.models import Customer, Order
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 LIST = "/admin/durable/workflowstatus/"
 

@@ -18,7 +18,7 @@ from django_durable.models import Event, StreamEntry, WorkflowStatus
 from django_durable.testing import drain, eager, fail_step, shift
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 
 @step(atomic=True)

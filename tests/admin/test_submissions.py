@@ -23,7 +23,7 @@ from tests.admin.runs import back_off, run_in, three_steps
 from tests.factories import LimitFactory, QueueFactory
 from tests.support.stopped_runs import stop_at_changed_arguments
 
-pytestmark = [pytest.mark.django_db, pytest.mark.rotating]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 ROOT = "/admin/durable/"
 RUNS = f"{ROOT}workflowstatus/"
@@ -87,7 +87,6 @@ def find_forms(client):
     return forms
 
 
-@pytest.mark.slow
 def test_every_form_and_action_of_the_admin_takes_effect_once(admin_client):
     set_scene()
     effective = set()

@@ -13,7 +13,7 @@ from tests.claims.histories import (
 )
 from tests.support.sizes import size
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 
 class PlainHistory(History):

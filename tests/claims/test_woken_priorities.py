@@ -21,7 +21,7 @@ from tests.support.sizes import size
 from tests.system.races.stage import held
 from tests.testapp.workflows import echo
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.rotating]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 QUEUES = {
     "plain": {},
     "limited": {"concurrency": 1_000_000},
@@ -126,7 +126,6 @@ def test_a_woken_run_passes_a_new_one_that_an_open_transaction_blocks(claimer, r
         assert [*take(claimer, 5), *take(claimer, 5)] == [woken]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("limits", "is_pinned", "has_new_runs"),
     [

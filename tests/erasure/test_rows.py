@@ -14,7 +14,7 @@ from django_durable.testing import drain
 from tests.testapp.models import Customer
 from tests.testapp.workflows import echo
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 
 class VisibleMembers(models.Manager):

@@ -25,7 +25,7 @@ from tests.factories import ExecutorFactory
 from tests.support.stopped_runs import declare_with_undo
 from tests.testapp.workflows import echo
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 KEY = "endpoint:7"
 ORDERED = {"limit_key": KEY, "ordered": True}

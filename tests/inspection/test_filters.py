@@ -21,7 +21,7 @@ from tests.admin.runs import PARKED, altered, back_off, claim, run_in
 from tests.factories import ExecutorFactory, QueueFactory
 from tests.support.worker_jobs import execute_claimed
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 WORKER = "0199aabb-6ff5-7566-a24f-26cc39516950"
 PAST = datetime(2020, 3, 1, 9, 30, tzinfo=UTC)

@@ -21,7 +21,7 @@ from tests.support.race import Race
 from tests.support.stopped_runs import change_code, deploy, refuse_step, release, stop_at_changed_arguments
 from tests.support.worker_jobs import claim_ready, execute_claimed, queue_delayed
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 class Terminal(StringIO):

@@ -14,7 +14,7 @@ from django_durable.tasks import task
 from django_durable.worker.options import parse_keywords
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 
 @pytest.fixture(autouse=True)

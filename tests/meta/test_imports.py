@@ -12,6 +12,8 @@ import django_durable
 from django_durable import control
 from django_durable.admin.runs import bulk
 
+pytestmark = pytest.mark.rotating
+
 
 @pytest.mark.parametrize("module", ["django_durable", "django_durable.testing.plugin"])
 def test_the_package_and_its_pytest_plugin_can_be_imported_without_settings(module):

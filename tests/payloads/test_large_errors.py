@@ -18,7 +18,7 @@ from django_durable.tasks import task
 from django_durable.testing import drain
 from tests.system.fuzzed_data.graphs import NODES, PLACES, SHAPES, Node, Registered, as_attribute, build_graph
 
-pytestmark = pytest.mark.rotating
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 
@@ -165,7 +165,6 @@ def test_only_the_argument_that_cannot_be_printed_is_replaced():
     assert "args[1]" in error.__notes__[0]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("node", "place"), [("dict", "argument"), ("dataclass", "attribute")])
 @pytest.mark.parametrize("shape", SHAPES)
 def test_the_work_grows_no_faster_than_the_size(shape, node, place, monkeypatch):

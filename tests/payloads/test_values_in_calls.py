@@ -23,7 +23,7 @@ from django_durable.exceptions import NotSerializable
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 
 class Shy:

@@ -8,7 +8,7 @@ from django_durable.exceptions import TransitionRefused
 from django_durable.models import WorkflowStatus
 from tests.factories import WorkflowFactory
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.rotating]
 
 
 def started_by(parent, status=Status.ENQUEUED):

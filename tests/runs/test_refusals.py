@@ -22,7 +22,7 @@ from tests.support.worker_jobs import claim_ready, enforce_deadlines, free_slot
 from tests.system.races.executions import owner, recover
 from tests.testapp.workflows import echo
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 LIST = "/admin/durable/workflowstatus/"
 

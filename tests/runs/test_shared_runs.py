@@ -9,7 +9,7 @@ from django_durable.runs.enqueue import DROPPED_ARGUMENTS
 from django_durable.testing import advance, drain
 from tests.testapp.models import Place
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 
 @pytest.fixture

@@ -14,6 +14,7 @@ from django_durable.testing import drain
 from tests.payloads.stored import Reply
 
 pytestmark = [
+    pytest.mark.slow,
     pytest.mark.django_db,
     pytest.mark.parametrize(
         "value", [Path("books/1.pdf"), Reply(content="books/1.pdf")], ids=["path", "model"]

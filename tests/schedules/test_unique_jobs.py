@@ -13,7 +13,7 @@ from django_durable.models import Schedule, WorkflowStatus
 from django_durable.schedules.firing import Scheduler
 from django_durable.testing import advance, drain
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 DAY = timedelta(days=1)
 OPTIONS = {
     "arguments": {"unique": True},

@@ -40,7 +40,7 @@ from django_durable.testing import assert_survives, drain, shift
 from tests.tasks.delivery import deliver, done
 from tests.testapp.models import Ledger
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 
 @workflow(name="other_runs.order")

@@ -8,7 +8,7 @@ import pytest
 from tests.system.production_stack.processes import Project
 from tests.system.production_stack.servers import Postgres
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 CODE = """
 import asyncio

@@ -6,7 +6,7 @@ import pytest
 
 from tests.stages import thorough_cases
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="only on Linux")
+pytestmark = [pytest.mark.skipif(sys.platform != "linux", reason="only on Linux"), pytest.mark.rotating]
 
 SETTINGS = """
     INSTALLED_APPS += ["django.contrib.contenttypes"]

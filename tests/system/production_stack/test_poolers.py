@@ -7,6 +7,8 @@ import pytest
 
 from tests.support.projects import WORKFLOWS
 
+pytestmark = pytest.mark.rotating
+
 
 def test_idle_connections_of_the_pooler_do_not_keep_a_worker_from_starting(
     postgres, project, start_pgbouncer

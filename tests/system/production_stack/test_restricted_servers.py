@@ -5,6 +5,8 @@ import pytest
 
 from tests.support.projects import WORKFLOWS
 
+pytestmark = pytest.mark.rotating
+
 
 @pytest.fixture
 def shop(postgres, project):

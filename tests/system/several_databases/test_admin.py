@@ -11,7 +11,7 @@ from django_durable.models import Limit, Queue
 from django_durable.testing import drain
 from tests.system.several_databases.project import double, listener
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(databases=["default", "second"])]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(databases=["default", "second"]), pytest.mark.rotating]
 ADMIN = "/admin/durable/"
 RUNS = f"{ADMIN}workflowstatus/"
 

@@ -20,7 +20,7 @@ from tests.support.queue_world import Row, load_rows
 from tests.support.sizes import size
 from tests.system.stress.claimers import Crew, Ran, most_at_once, most_starts, prepare_record, read_record
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 SECONDS = float(os.environ.get("CLAIM_SECONDS", size(5, thorough=8)))
 CLAIMERS = size(6, thorough=10)

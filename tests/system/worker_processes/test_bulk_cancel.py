@@ -9,7 +9,7 @@ from tests.admin.forms import open_form, told
 from tests.support.waiting import until
 from tests.testapp.workflows import echo
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.rotating]
 
 COUNT = 12_000  # more than a question counts, and many batches
 

@@ -19,7 +19,7 @@ from tests.factories import ExecutorFactory
 from tests.support.crashes import die
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 @step
@@ -158,7 +158,6 @@ def test_the_arbitrary_json_of_an_imported_run_does_not_break_recovery(junk):
 
 
 @pytest.mark.parametrize("state", ["queued", "running", "delayed", "on a dead worker"])
-@pytest.mark.slow
 def test_a_suspect_is_named_until_it_has_succeeded(admin_client, state):
     ahead = echo.using(priority=5).enqueue(0)
     run = echo.enqueue(1)

@@ -19,7 +19,7 @@ from tests.support.still_clock import StillClock
 from tests.support.still_poller import ready
 from tests.worker.fleet import MODULES, Fleet
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 LARGE = 32
 
 

@@ -16,7 +16,7 @@ from tests.support.parents import (
     start_parent,
 )
 
-pytestmark = [pytest.mark.django_db, pytest.mark.rotating]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 
 @pytest.fixture
@@ -28,7 +28,6 @@ def child():
     return child
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("way", SAMPLED_WAYS)
 def test_the_query_count_of_waking_a_parent_does_not_grow_with_its_children(way, child):
     counts = []

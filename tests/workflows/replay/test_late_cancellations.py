@@ -13,7 +13,7 @@ from tests.support.event_loop import worker  # noqa: F401
 from tests.support.worker_jobs import recover_all
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 seen: list[object] = []
 committed = threading.Event()
 may_end = threading.Event()

@@ -8,7 +8,7 @@ from django_durable import agather, aget_event, arecv, asleep, await_first, recv
 from django_durable.models import Queue
 from django_durable.testing import drain, shift
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 HOUR = 3600
 
 

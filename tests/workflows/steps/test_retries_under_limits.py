@@ -15,7 +15,7 @@ from django_durable.models.limit import RateWaiter
 from django_durable.testing import drain, shift
 from tests.testapp.workflows import echo
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
 HOUR = 3600
 KEYS = {"limit_key": "api:1", "partition_key": "acme"}
