@@ -17,9 +17,10 @@ from django.db.backends.signals import connection_created
 from django.db.models.signals import post_migrate, pre_migrate
 from django.utils.translation import gettext_lazy
 
-from django_durable import compat, discovery
-from django_durable.conf import is_eager_configured
+from django_durable.core import compat
+from django_durable.core.conf import is_eager_configured
 from django_durable.core.formats import PREVIOUS_FORMAT, PREVIOUS_RELEASE
+from django_durable.declarations import discovery
 
 OLD_WORKERS = (
     "These workers run a release of django_durable before {release}, and would misread runs after its "
@@ -151,9 +152,9 @@ class DurableConfig(AppConfig):
         # These modules need the models, which are loaded by now. Importing `checks` registers the checks.
         from django_durable import checks, logs
         from django_durable.database import routing, sessions, tenants
+        from django_durable.declarations.registry import workflows
         from django_durable.models import sync
         from django_durable.payloads import model_references
-        from django_durable.registry import workflows
 
         model_references.register()
         set_up = partial(sessions.set_interval_style, routing.aliases)

@@ -12,7 +12,7 @@ from django.db.models.functions import Coalesce
 from django.db.models.lookups import IsNull
 from django.db.models.signals import class_prepared, post_delete, pre_delete
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.validators import invalid
 from django_durable.database import routing
 from django_durable.payloads.classes import iter_subclasses

@@ -14,7 +14,7 @@ import psycopg
 import pytest
 from django.db import connection
 
-from django_durable.registry import workflows
+from django_durable.declarations.registry import workflows
 from django_durable.schedules.declare import declared
 from tests.stages import is_left_out, select_stage
 from tests.support.crashes import DieOnce

@@ -11,9 +11,9 @@ from django.db import connections
 from django.test import override_settings
 
 from django_durable import checks, workflow
-from django_durable.conf import LARGEST_PAYLOAD
+from django_durable.core.conf import LARGEST_PAYLOAD
+from django_durable.declarations.registry import workflows
 from django_durable.models import Queue
-from django_durable.registry import workflows
 
 
 def told():

@@ -29,10 +29,10 @@ from django_durable.core.durations import in_brief, in_whole_units, in_words, re
 from django_durable.core.states import FINAL, PARKED, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
-from django_durable.registry import workflows
 from django_durable.runs.reasons.causes import PAUSES, Cause, Reason, format_time, get_label
 from django_durable.runs.stats import Tally
 lazy from django_durable.runs.reasons.waiting import reasons_in_brief

@@ -22,6 +22,7 @@ from django_durable.admin.display import NOTHING, LengthField, LinkedCount, back
 from django_durable.admin.editing import DeclarableAdmin, EditForm
 from django_durable.core.states import Status
 from django_durable.database import statements
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit, UnknownWorkflow
 from django_durable.models import Limit
 from django_durable.models.limit import (
@@ -34,7 +35,6 @@ from django_durable.models.limit import (
     validate_key,
 )
 from django_durable.models.pause import check_names, read_pauses
-from django_durable.registry import workflows
 from django_durable.runs.reasons.causes import format_rate, format_time
 from django_durable.runs.stats import Tally
 

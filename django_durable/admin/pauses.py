@@ -6,15 +6,16 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
-from django_durable import control, discovery
+from django_durable import control
 from django_durable.admin.base import log_once, render_page, require
 from django_durable.admin.display import Links, back, show_reasons
 from django_durable.admin.runs.sidebar import list_names
 from django_durable.database import routing
+from django_durable.declarations import discovery
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidIdentifier, UnknownWorkflow
 from django_durable.models import WorkflowStatus
 from django_durable.models.pause import read_pauses
-from django_durable.registry import workflows
 from django_durable.runs.reasons.waiting import describe_pause, explain_pause
 
 

@@ -16,9 +16,9 @@ from django_durable.admin.display import MAX_COUNTED, NOTHING, LinkedCount, chip
 from django_durable.admin.editing import DeclarableAdmin, EditForm
 from django_durable.core.states import BACKLOG, Status
 from django_durable.database import routing
+from django_durable.declarations.registry import workflows
 from django_durable.models import DEFAULT_QUEUE, Queue, Schedule, WorkflowStatus
 from django_durable.planner.limits import COUNTS, PERIODS
-from django_durable.registry import workflows
 from django_durable.runs.reasons.causes import AbleWorkers, format_rate
 from django_durable.runs.stats import Tally, queues_at_work
 lazy from django_durable.admin.pauses import pauses_view

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from django.db import Error, connections
 
 from django_durable.claims.rivals import Rivals
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.database import statements
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 from django_durable.database.statements import Rows, Statement

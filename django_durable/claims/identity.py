@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.models.executor import get_latest_version
 
 # A token must be unique, but need not be secret. uuid4() releases the GIL, which would make each claim wait

@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.core.run import Fence
 from django_durable.database import statements
 from django_durable.database.locks import retry_while_locked

@@ -4,9 +4,9 @@
 # mypy: implicit-reexport
 # ruff: noqa: F401
 
-from django_durable.compat import call_despite_loop, get_running_loop
-from django_durable.conf import settings
 from django_durable.core.adapters import Dependents, PlainCall, adapters
+from django_durable.core.compat import call_despite_loop, get_running_loop
+from django_durable.core.conf import settings
 from django_durable.core.cron_lines import CELERY_FIELDS, list_celery_fields
 from django_durable.core.header_keys import BEGUN_BY_HEADER
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
@@ -24,13 +24,13 @@ from django_durable.database.reuse import (
 )
 from django_durable.database.statements import fetch, text_array
 from django_durable.database.tenants import bind_request_tenants
-from django_durable.discovery import task_modules
+from django_durable.declarations.discovery import task_modules
+from django_durable.declarations.registry import Isolation, get_signature
 from django_durable.inspection.arguments import HIDDEN, redact_arguments
 from django_durable.payloads.errors import summary
 from django_durable.payloads.lazy_instances import seal_here
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
-from django_durable.registry import Isolation, get_signature
 from django_durable.runs.caller_context import omitting_locale
 from django_durable.workflows.current_run import (
     default_locale,

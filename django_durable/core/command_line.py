@@ -3,7 +3,7 @@
 import os
 import sys
 
-from django_durable import compat
+from django_durable.core import compat
 
 
 def find_main_module() -> list[str] | None:

@@ -11,7 +11,7 @@ from django.conf import settings
 from django.dispatch import Signal
 from django.utils.log import AdminEmailHandler, RequireDebugFalse, RequireDebugTrue
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.own_threads import OwnThread
 
 

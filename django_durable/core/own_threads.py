@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextvars import Context
 from typing import override
 
-from django_durable import compat
+from django_durable.core import compat
 
 
 class OwnThread(threading.Thread):

@@ -9,7 +9,7 @@ import traceback
 from contextlib import suppress
 from types import FrameType
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.own_threads import OwnThread
 
 logger = logging.getLogger("django_durable.worker")

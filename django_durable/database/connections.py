@@ -12,7 +12,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 lazy import psycopg
 lazy from psycopg import OperationalError, pq
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.database.losses import forget_losses
 from django_durable.exceptions import DurableError
 

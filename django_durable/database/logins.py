@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from django.db import Error, connections
 
-from django_durable import compat
-from django_durable.conf import settings
+from django_durable.core import compat
+from django_durable.core.conf import settings
 from django_durable.database.connections import try_connecting
 from django_durable.database.errors import is_login_rejected, is_pool_error
 from django_durable.exceptions import WorkerStopping

@@ -15,7 +15,7 @@ from weakref import WeakKeyDictionary
 from django.db import Error, connections
 from django.db.transaction import atomic
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.retry import Backoff
 from django_durable.database import logins, statements
 from django_durable.database.connections import discard_connection

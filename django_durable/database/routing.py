@@ -10,8 +10,8 @@ from django.apps import apps
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections, models, router
 
-from django_durable import compat
-from django_durable.conf import settings
+from django_durable.core import compat
+from django_durable.core.conf import settings
 from django_durable.database.statements import require_postgresql
 from django_durable.exceptions import WrongDatabase
 

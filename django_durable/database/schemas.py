@@ -16,7 +16,7 @@ from django.conf import settings
 from django.db import DEFAULT_DB_ALIAS, connections
 lazy from psycopg import ClientCursor
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.database import sql
 from django_durable.database.connections import get_driver_connection
 from django_durable.database.reuse import expire_set_up

@@ -20,7 +20,7 @@ from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 lazy import psycopg
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.own_threads import OwnThread
 from django_durable.core.retry import Backoff
 from django_durable.database.connections import discard, try_connecting

@@ -12,7 +12,7 @@ from typing import Any
 from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
-from django_durable import compat
+from django_durable.core import compat
 
 Wrapper = Callable[..., Any]
 

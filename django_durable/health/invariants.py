@@ -2,10 +2,10 @@
 
 from typing import Any, NamedTuple
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.database import statements
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions.messages import quoted
-from django_durable.registry import workflows
 
 MAX_NAMED = 20
 # The lease periods that recovery may take. It waits up to one lease for a worker that may still be alive, and

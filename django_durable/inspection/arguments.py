@@ -5,9 +5,9 @@ from inspect import Parameter
 from typing import Any
 
 from django_durable.core.adapters import PlainCall, adapters
+from django_durable.declarations.registry import workflows
 from django_durable.payloads.redaction import call_redaction, redacted, redacts
 from django_durable.payloads.values import MARK
-from django_durable.registry import workflows
 
 HIDDEN = "•••"
 

@@ -3,12 +3,12 @@
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.database.statements import is_storable
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.models import Queue, Schedule, WorkflowStatus
 from django_durable.models.queue import DEFAULT_QUEUE
-from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 
 KINDS = {"name": "workflow or task", "queue": "queue", "schedule_name": "schedule"}

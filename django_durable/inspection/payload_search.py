@@ -15,9 +15,9 @@ from django.db.models import BooleanField, Case, Func, Q, TextField, Value, When
 from django.db.models.functions import Cast, Left
 from django.db.models.lookups import IRegex
 
-from django_durable import registry
 from django_durable.core.adapters import adapters
 from django_durable.core.states import Status
+from django_durable.declarations import registry
 from django_durable.exceptions.messages import legible
 from django_durable.inspection.arguments import list_parameters, name_positions
 from django_durable.models.fields import ErrorCause

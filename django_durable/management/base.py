@@ -16,10 +16,11 @@ from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connectio
 from django.db.migrations.loader import MigrationLoader
 from django.db.migrations.recorder import MigrationRecorder
 
-from django_durable import compat, discovery
+from django_durable.core import compat
 from django_durable.database import routing
 from django_durable.database.errors import OLD_TABLES, get_sqlstate
 from django_durable.database.statements import suggest_postgresql
+from django_durable.declarations import discovery
 from django_durable.exceptions import DurableError
 from django_durable.exceptions.messages import escape_controls, first_line
 from django_durable.management.output import exit_on_broken_pipe, table

@@ -10,7 +10,7 @@ from django.db import IntegrityError, models, transaction
 from django.db.models import Q
 from django.db.models.functions import Coalesce
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.durations import LONGEST_DURATION, in_seconds
 from django_durable.core.validators import (
     check_boolean,

@@ -15,7 +15,7 @@ from django.db.models import Count, Exists, OuterRef, Q, Value
 from django.db.models.functions import Concat, Now
 from django.utils.translation import gettext_lazy as _
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.adapters import adapters
 from django_durable.core.durations import LONGEST_DURATION, in_seconds
 from django_durable.core.validators import (

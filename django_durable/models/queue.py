@@ -10,7 +10,7 @@ from django.db import models
 from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.validators import check_identifier, mark_alters_data
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp

@@ -16,11 +16,11 @@ from django_durable.core.instants import time_zone
 from django_durable.core.options import EARLIEST, LATEST, CreatedVia, Options, list_options
 from django_durable.core.validators import check_identifier, check_optional_duration, invalid, is_number
 from django_durable.database.statements import aware
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
 from django_durable.models.queue import DEFAULT_QUEUE
-from django_durable.registry import workflows
 
 OPTIONS = tuple(name for name in list_options(CreatedVia.SCHEDULE) if name != "queue")  # It has a column.
 

@@ -6,7 +6,7 @@ from functools import partial
 
 from django.db import connections, transaction
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.errors import is_connection_lost

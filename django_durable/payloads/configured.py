@@ -6,7 +6,7 @@ from typing import Any, Protocol
 from django.core.exceptions import ImproperlyConfigured
 from django.utils.module_loading import import_string
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 
 
 class Serializer(Protocol):

@@ -5,7 +5,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 from django.db.models import Model
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.exceptions import UnknownModel
 
 

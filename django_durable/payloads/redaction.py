@@ -9,7 +9,7 @@ from typing import Any
 
 from django.utils.module_loading import import_string
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.payloads.errors import Failure
 from django_durable.payloads.supported_types import FROZENDICT
 from django_durable.payloads.values import DATA, MARK

@@ -15,7 +15,7 @@ from typing import Any
 from django.core.exceptions import ObjectDoesNotExist
 from django.db import Error
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.exceptions import (
     DurableError,
     MalformedPayload,

@@ -8,8 +8,8 @@ from django.utils.translation import ngettext_lazy
 
 from django_durable.core.header_keys import HANDLER_HEADER
 from django_durable.core.states import FINAL, Status
+from django_durable.declarations.registry import workflows
 from django_durable.models.workflow import UNDO_WORKFLOW, WorkflowStatus
-from django_durable.registry import workflows
 from django_durable.runs.refusals import CONTINUING, RunFacts
 from django_durable.runs.tasks import is_adapter_task
 

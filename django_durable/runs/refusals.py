@@ -13,9 +13,9 @@ from django.utils.translation import gettext_noop
 
 from django_durable.core.states import FINAL, LABELS, SOURCES, Status
 from django_durable.database import statements
+from django_durable.declarations.registry import workflows
 from django_durable.models.queue import DEFAULT_QUEUE
 from django_durable.payloads.model_references import SELECTION
-from django_durable.registry import workflows
 
 STAND_IN = "django_durable.deleted"  # names the placeholder row of a deleted run that is still executing
 CONTINUING = frozenset({"retry", "resume", "resume_stopped", "rewind"})

@@ -21,9 +21,9 @@ from django_durable.core.cron_lines import CELERY_FIELDS, list_celery_fields
 from django_durable.core.instants import format_instant
 from django_durable.database import routing
 from django_durable.database.statements import aware
+from django_durable.declarations.registry import Call, workflows
 from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.models.schedule import Schedule
-from django_durable.registry import Call, workflows
 from django_durable.schedules.declare import ScheduleTarget, declared, resolve_target
 from django_durable.schedules.management import explain_not_schedulable, set_schedule, upcoming
 

@@ -14,9 +14,9 @@ from django_durable.core.header_keys import OCCURRENCE_HEADER
 from django_durable.core.instants import time_zone
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_optional_duration
+from django_durable.declarations.registry import Call, WorkflowDeclaration, workflows
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
 from django_durable.exceptions.messages import quoted
-from django_durable.registry import Call, WorkflowDeclaration, workflows
 from django_durable.workflows.runtime.context import enclosing_workflow
 
 CATCH_UP = ("none", "latest", "all")

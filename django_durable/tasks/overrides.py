@@ -13,8 +13,8 @@ from django.db import transaction
 
 from django_durable.core.bulk_calls import map_calls
 from django_durable.database import routing, tenants
+from django_durable.declarations.registry import Call
 from django_durable.exceptions import NeedsStep
-from django_durable.registry import Call
 from django_durable.tasks.generics import AnyTask
 from django_durable.workflows.runtime.context import current_workflow
 from django_durable.workflows.runtime.lines import find_current_line

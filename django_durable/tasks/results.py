@@ -14,7 +14,7 @@ from django.tasks.signals import logger as task_logger
 from django.tasks.signals import task_enqueued
 from django.utils import timezone
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.task_logs import shows_repeated_lines
 from django_durable.exceptions.repetition import make_printable
 from django_durable.payloads.errors import RECORDED_TRACEBACK

@@ -11,15 +11,15 @@ from asgiref.sync import sync_to_async
 from django.db import connections, transaction
 from django.db.transaction import TransactionManagementError
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.states import ACTIVE, Status
 from django_durable.database import routing
+from django_durable.declarations.registry import get_signature, workflows
 from django_durable.exceptions import InvalidOption, UnknownWorkflow
 from django_durable.exceptions.messages import quoted
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import root_cause
-from django_durable.registry import get_signature, workflows
 from django_durable.runs.reasons.causes import Cause
 from django_durable.runs.reasons.waiting import why_waiting
 from django_durable.testing.clock import freeze, refuse_in_production, shift

@@ -9,7 +9,7 @@ from django.conf import settings as django_settings
 from django.core.exceptions import ImproperlyConfigured
 from django.test import override_settings
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.header_keys import SHIFTED_HEADER
 from django_durable.core.record_names import SLEEP, TIMERS
 from django_durable.core.run import Run

@@ -8,8 +8,8 @@ from django.core.signals import setting_changed
 from django.db import connections
 from django.test.utils import TestContextDecorator
 
-from django_durable import compat
-from django_durable.conf import is_eager_configured, settings
+from django_durable.core import compat
+from django_durable.core.conf import is_eager_configured, settings
 from django_durable.core.options import Options
 from django_durable.core.states import Status
 from django_durable.exceptions import InvalidOption

@@ -8,7 +8,7 @@ from typing import Any, Literal, NamedTuple
 
 from django.db import connections
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.validators import check_integer
 from django_durable.decorators import Step
 from django_durable.exceptions import ContinuedAsNew, InvalidOption, Superseded, UnexpectedStep, UnknownPatch

@@ -14,8 +14,8 @@ from typing import NoReturn
 
 from django_durable.core.os_signals import fork_signals
 from django_durable.database.connections import close_before_fork
+from django_durable.declarations.registry import isolated_steps
 from django_durable.instrumentation import flush_telemetry, renew_sentry_transport
-from django_durable.registry import isolated_steps
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.signals import StopRequests
 from django_durable.workflows.processes import fork_server

@@ -17,19 +17,19 @@ from uuid import UUID
 from django.db import connections, transaction
 
 from django_durable.claims.identity import WorkerIdentity
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.core.options import Options
 from django_durable.core.own_threads import OwnThreadPool
 from django_durable.core.run import Deferred, Run
 from django_durable.database import routing
 from django_durable.database.connections import close_connection, watch_connects
 from django_durable.database.retry import retry_on_outage
+from django_durable.declarations.registry import Call
 from django_durable.exceptions import InsideWorkflow, InvalidOption
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.limit import read_limits
 from django_durable.models.pause import extract_pauses, list_paused_names, read_pauses, select_pauses
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
-from django_durable.registry import Call
 from django_durable.runs.enqueue import encoded
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending

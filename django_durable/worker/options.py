@@ -11,8 +11,8 @@ from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
 
-from django_durable.conf import settings
 from django_durable.core.adapters import adapters
+from django_durable.core.conf import settings
 from django_durable.core.durations import in_seconds, read
 from django_durable.core.prefork import Prefork
 from django_durable.core.validators import (

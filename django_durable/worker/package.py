@@ -7,10 +7,10 @@ from importlib import import_module
 
 from django.apps import apps
 
-from django_durable import discovery
 from django_durable.core import observed_calls
 from django_durable.core.log_handlers import enable_loggers
 from django_durable.database import sql
+from django_durable.declarations import discovery
 from django_durable.runs.tasks import uses_tasks
 
 # These need another library, or do something when they are imported.

@@ -21,11 +21,11 @@ from django_durable.database.connections import try_connecting
 from django_durable.database.errors import ErrorKind, classify_error, is_misconfigured
 from django_durable.database.prepared import is_behind_pooler
 from django_durable.database.triggers import require_triggers
+from django_durable.declarations.registry import isolated_steps, workflows
 from django_durable.exceptions.messages import first_line
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.repair import repair_worker_databases
 from django_durable.models.sync import sync_limits
-from django_durable.registry import isolated_steps, workflows
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool.event_loop import DATABASE_THREADS
 from django_durable.worker.signals import StopRequests

@@ -19,7 +19,7 @@ from typing import NamedTuple
 from django.apps import apps
 from django.utils.autoreload import ensure_echo_on
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.own_threads import OwnThread
 from django_durable.core.retry import Backoff
 from django_durable.worker.forks import ForkedProcess

@@ -15,8 +15,8 @@ from django_durable.core.options import Options
 from django_durable.database.locks import BACKOFF
 from django_durable.database.retry import check_login, remember_outage
 from django_durable.database.statements import Rows
+from django_durable.declarations.registry import WorkflowDeclaration
 from django_durable.exceptions import OutsideWorkflow, Superseded, WorkflowCancelled
-from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.enqueue import encoded, enqueue_one
 from django_durable.runs.ownership import still_owned
 from django_durable.runs.reports import Query

@@ -8,8 +8,8 @@ from django.test import override_settings
 from django_durable import Options, Status, enqueue_by_name, recv, step, workflow, workflow_id
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.database import statements
+from django_durable.declarations.registry import workflows
 from django_durable.models import WorkflowStatus
-from django_durable.registry import workflows
 from django_durable.worker.maintenance.recovery import requeue_runs
 from tests.support.worker_jobs import execute_claimed
 

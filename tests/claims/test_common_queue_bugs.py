@@ -22,7 +22,7 @@ from django.test.utils import CaptureQueriesContext
 from django_durable import Status
 from django_durable.claims import cursors
 from django_durable.claims.claimer import Claimer
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.database import statements
 from django_durable.models import Limit, Queue, WorkflowStatus
 from tests.support.sizes import size

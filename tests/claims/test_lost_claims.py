@@ -9,7 +9,7 @@ from django.db import connection
 from django.test import override_settings
 
 from django_durable import Status
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.models import Queue
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.signals import Wakeup

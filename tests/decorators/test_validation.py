@@ -10,8 +10,8 @@ from django_durable import Options
 from django_durable import step as durable_step
 from django_durable import workflow as durable_workflow
 from django_durable.core.retry import RetryPolicy
+from django_durable.declarations.registry import StepDeclaration, WorkflowDeclaration
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
-from django_durable.registry import StepDeclaration, WorkflowDeclaration
 
 
 def workflow(function, **more):

@@ -7,7 +7,7 @@ from argparse import ArgumentParser
 import pytest
 from django.utils.module_loading import import_string
 
-from django_durable import conf
+from django_durable.core import conf
 from django_durable.core.states import LABELS, TRANSITIONS, Status
 from django_durable.worker.options import add_arguments
 from tests.docs.blocks import FENCED

@@ -21,7 +21,8 @@ from django.core.management import CommandError, call_command, load_command_clas
 from django.db import connection, connections
 from packaging.requirements import Requirement
 
-from django_durable import conf, control, step, workflow
+from django_durable import control, step, workflow
+from django_durable.core import conf
 from django_durable.core.states import Status
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.testing import drain

@@ -111,7 +111,7 @@ Client(SERVER_NAME="localhost").post("/orders/1/letter/")
 CHECK_THAT_EVERYTHING_RAN = """
 from django_durable import Status
 from django_durable.models import WorkflowStatus
-from django_durable.registry import workflows
+from django_durable.declarations.registry import workflows
 
 declared = {each.name for each in workflows if each.name.startswith("shop.")}
 succeeded = set(WorkflowStatus.objects.filter(status=Status.SUCCEEDED).values_list("name", flat=True))

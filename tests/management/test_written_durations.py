@@ -9,7 +9,8 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.management import CommandError, call_command
 from django.test import override_settings
 
-from django_durable import conf, control, schedules, sleep, step, workflow
+from django_durable import control, schedules, sleep, step, workflow
+from django_durable.core import conf
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Limit
 from django_durable.models.sync import declared_limits, declared_queues

@@ -188,7 +188,7 @@ def test_the_admins_bulk_action_workflow_is_registered_without_serving_an_admin_
     program = f"""
 import django
 from django.conf import settings
-from django_durable.registry import workflows
+from django_durable.declarations.registry import workflows
 
 admin = ["django.contrib.admin", "django.contrib.auth", "django.contrib.contenttypes"]
 settings.configure(INSTALLED_APPS=[*admin, "django_durable"])

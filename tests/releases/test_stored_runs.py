@@ -18,6 +18,7 @@ from django.core.management import call_command
 from django.db import connection
 
 from django_durable import control, get_event, read_stream, recv, retrieve, schedules, send, step, workflow
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import (
     NeedsWorkflow,
     TaskInterrupted,
@@ -28,7 +29,6 @@ from django_durable.exceptions import (
 )
 from django_durable.health.invariants import violations
 from django_durable.models import Limit, Queue, Schedule
-from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from django_durable.testing import drain, shift
 from tests.releases import (

@@ -4,7 +4,7 @@ import sys
 
 import pytest
 
-from django_durable.registry import schedulable_tasks
+from django_durable.declarations.registry import schedulable_tasks
 from tests.support.declarations import undeclare
 
 

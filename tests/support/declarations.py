@@ -1,6 +1,6 @@
 """Unregisters workflows, to simulate a deploy that removes or replaces them."""
 
-from django_durable.registry import workflows
+from django_durable.declarations.registry import workflows
 
 
 def undeclare(name: str) -> None:

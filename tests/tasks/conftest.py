@@ -4,7 +4,7 @@ from uuid import uuid4
 import pytest
 
 from django_durable import retrieve
-from django_durable.registry import workflows
+from django_durable.declarations.registry import workflows
 
 
 @pytest.fixture

@@ -5,7 +5,7 @@ from django.core.management import call_command
 from django.tasks.exceptions import InvalidTask
 
 from django_durable import schedules
-from django_durable.registry import workflows
+from django_durable.declarations.registry import workflows
 from django_durable.testing import drain
 from django_durable.workflows.calls.handle import Handle
 

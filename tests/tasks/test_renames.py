@@ -11,9 +11,9 @@ from django.core.management import call_command
 from django.db.models import F
 
 from django_durable import schedule, schedules
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import ConflictingWorkflow, Deduplicated
 from django_durable.models import Schedule, WorkflowStatus
-from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from django_durable.testing import drain
 from tests.support.declarations import undeclare

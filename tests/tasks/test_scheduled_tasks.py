@@ -8,9 +8,9 @@ from django.core.management import call_command
 from django.tasks import task_backends
 
 from django_durable import schedule, schedules
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import Deduplicated, InvalidSchedule
 from django_durable.models import Schedule, WorkflowStatus
-from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from django_durable.schedules.sync import sync
 from django_durable.testing import drain

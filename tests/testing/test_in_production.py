@@ -3,7 +3,8 @@
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from django_durable import Status, compat
+from django_durable import Status
+from django_durable.core import compat
 from django_durable.testing import Clock, advance, assert_survives, crash_at, drain, fail_step, shift
 from tests.testapp.workflows import echo
 

@@ -13,7 +13,6 @@ from django_durable import (
     Status,
     arecv,
     asleep,
-    conf,
     continue_as_new,
     control,
     get_event,
@@ -25,6 +24,7 @@ from django_durable import (
     step,
     workflow,
 )
+from django_durable.core import conf
 from django_durable.database import notifications, statements
 from django_durable.models import Limit, Queue, Schedule
 from django_durable.worker.options import WorkerOptions

@@ -10,8 +10,9 @@ from django.core.management import call_command
 from django.db import transaction
 from django.utils import translation
 
-from django_durable import Status, continue_as_new, control, recv, registry, step, workflow
+from django_durable import Status, continue_as_new, control, recv, step, workflow
 from django_durable.core.states import PARKED
+from django_durable.declarations import registry
 from django_durable.exceptions import (
     DuplicateDeclaration,
     Fail,

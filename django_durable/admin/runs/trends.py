@@ -7,12 +7,12 @@ from django.db import OperationalError, transaction
 from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext as _
 
-from django_durable import discovery
 from django_durable.admin.base import may, render_page, require, switch
 from django_durable.admin.display import Links, render_name
 from django_durable.admin.runs.filters import SPANS
 from django_durable.database import routing, statements
 from django_durable.database.errors import ErrorKind, classify_error
+from django_durable.declarations import discovery
 from django_durable.inspection.trends import (
     COLUMNS,
     LEGEND,

@@ -12,6 +12,7 @@ from django.utils.module_loading import import_string
 from django_durable import control
 from django_durable.core.states import Status
 from django_durable.core.validators import check_duration
+from django_durable.declarations.registry import workflows
 from django_durable.decorators import Enqueuer
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import escape_controls_in_json
@@ -21,7 +22,6 @@ from django_durable.management.base import DurableCommand
 from django_durable.management.details import format_cancel_reason, format_failure
 from django_durable.management.values import Number, convert, convert_text, find_annotation
 from django_durable.payloads.redaction import redacts
-from django_durable.registry import workflows
 from django_durable.runs.tasks import find_task
 from django_durable.workflows.calls.handle import Handle
 

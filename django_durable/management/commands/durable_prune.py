@@ -4,7 +4,7 @@ from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.core.durations import in_words
 from django_durable.core.states import FINAL, LABELS, Status
 from django_durable.core.validators import check_age

@@ -10,14 +10,14 @@ from django.db.models.fields.json import KT
 from django.db.models.functions import Coalesce
 
 from django_durable import control
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.core.header_keys import HANDLER_HEADER, UNDO_HEADER, VERSION_HEADER
 from django_durable.database import routing
+from django_durable.declarations.registry import workflows
 from django_durable.inspection.dry_run import replay_all
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.output import ProgressBar, pluralize, printable
 from django_durable.models import WorkflowStatus
-from django_durable.registry import workflows
 
 EXAMPLES = 3  # how many ids are shown for each mismatch
 

@@ -12,7 +12,7 @@ from uuid import UUID
 
 from django.db.models import Max
 
-from django_durable.conf import is_given
+from django_durable.core.conf import is_given
 from django_durable.core.crashes import ALONE_AFTER, CRASHES_ALONE
 from django_durable.core.header_keys import EXEMPT_CRASHES_HEADER, RESTARTS_HEADER
 from django_durable.core.run import microseconds

@@ -15,7 +15,7 @@ from uuid import UUID
 
 from django.db import Error
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.core.log_handlers import send_robust
 from django_durable.core.states import PARKED
 from django_durable.database import statements

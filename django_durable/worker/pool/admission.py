@@ -11,7 +11,7 @@ import math
 import time
 from collections.abc import Callable
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.core.crashes import ALONE_AFTER, SUSPECT_AFTER
 from django_durable.core.run import Deferred, Run
 from django_durable.runs.writer import Writer

@@ -11,7 +11,7 @@ from concurrent.futures import Future, wait
 from contextlib import suppress
 from typing import Any
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.own_threads import OwnThread
 from django_durable.database.reuse import release_wanted_connections
 from django_durable.runs.caller_context import default_context

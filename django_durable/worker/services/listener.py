@@ -14,8 +14,8 @@ from uuid import uuid4
 import psycopg
 from django.db import OperationalError, connections
 
-from django_durable import compat
-from django_durable.conf import settings
+from django_durable.core import compat
+from django_durable.core.conf import settings
 from django_durable.core.run import Run
 from django_durable.database import notifications, sql, statements
 from django_durable.database.connections import discard_connection, extra_connection, get_driver_connection

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from uuid import UUID
 
 from django_durable.claims.cursors import COMMIT_MARGIN, TimerCursors
-from django_durable.conf import HEARTBEATS_PER_LEASE
+from django_durable.core.conf import HEARTBEATS_PER_LEASE
 from django_durable.database import statements
 from django_durable.database.locks import LONG_LOCK, report_lock
 from django_durable.instrumentation import Span, report

@@ -16,7 +16,7 @@ from typing import NamedTuple
 from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.cursors import COMMIT_MARGIN
 from django_durable.claims.rates import seconds_to_next_start
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 from django_durable.database.notifications import FIRST_CALLED
 from django_durable.exceptions.messages import closest, did_you_mean

@@ -15,10 +15,10 @@ from django.db import transaction
 from django.db.models.functions import Now
 
 from django_durable.core.record_names import SALT_STREAM, TASK_STEP
+from django_durable.declarations.registry import Call, workflows
 from django_durable.exceptions import NotSerializable
 from django_durable.models import StreamEntry
 from django_durable.payloads import serializer
-from django_durable.registry import Call, workflows
 from django_durable.runs.fingerprints import dump_call, hash_text, normalize_rows
 from django_durable.runs.tenant_keys import find_tenant
 from django_durable.workflows.replay.old_tasks import EarlierCalls

@@ -9,7 +9,7 @@ from typing import Any
 
 from django.db.models import Model
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.payloads.instance_search import find_instances, list_loaded
 from django_durable.payloads.lazy_instances import Reference
 from django_durable.payloads.model_rows import list_key_names

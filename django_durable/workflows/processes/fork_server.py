@@ -32,12 +32,12 @@ from django.conf import settings
 from django.core.cache import caches
 from django.utils import translation
 
-from django_durable import compat, discovery
-from django_durable.core import observed_calls
+from django_durable.core import compat, observed_calls
 from django_durable.core.command_line import find_main_module
 from django_durable.core.os_signals import SIGNALS
 from django_durable.core.stacks import log_stacks
 from django_durable.database.connections import close_before_fork
+from django_durable.declarations import discovery
 from django_durable.workflows.processes.supervision import fork_process, supervise
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 

@@ -21,7 +21,8 @@ from weakref import WeakKeyDictionary
 from asgiref.sync import sync_to_async
 from django.db import Error
 
-from django_durable import compat, exceptions
+from django_durable import exceptions
+from django_durable.core import compat
 from django_durable.core.obstacles import Obstacle
 from django_durable.database import logins, tenants
 from django_durable.database.locks import WaitKind, create_slot
@@ -30,10 +31,10 @@ from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES
 from django_durable.database.reuse import close_all, close_spare_connections, release_wanted_connections
 from django_durable.database.schemas import run_tenant
 from django_durable.database.shortages import get_oldest_request, requesting_connection
+from django_durable.declarations.registry import REUSE, Call, Limits, StepDeclaration
 from django_durable.instrumentation import capture_trace
 from django_durable.payloads.errors import Purpose, restore, unseal
 from django_durable.payloads.model_references import ReferencePickler
-from django_durable.registry import REUSE, Call, Limits, StepDeclaration
 from django_durable.workflows.faults import Fault, blame_process, report_outage
 from django_durable.workflows.processes import fork_server
 from django_durable.workflows.processes.channel import (

@@ -25,7 +25,7 @@ from typing import Any, cast
 
 from django.utils.log import AdminEmailHandler
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.own_threads import OwnThread
 from django_durable.core.task_logs import RepeatedTaskLines
 from django_durable.database import tenants

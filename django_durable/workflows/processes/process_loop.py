@@ -8,7 +8,7 @@ from typing import Any
 
 from asgiref.sync import async_to_sync
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.core.own_threads import OwnThread
 from django_durable.database.reuse import release_wanted_connections
 from django_durable.database.shortages import WaitGuard, is_connection_wanted

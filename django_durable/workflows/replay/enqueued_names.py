@@ -8,8 +8,8 @@ goes on if it was replaced, unless the run enqueues the other one too, and would
 from collections.abc import Callable
 
 from django_durable.core.run import Run
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import UnexpectedStep
-from django_durable.registry import workflows
 from django_durable.workflows.state.stop import Stop
 
 

@@ -11,7 +11,7 @@ from functools import cached_property
 
 from django_durable.core.header_keys import FINISHED_HEADER
 from django_durable.core.run import Run
-from django_durable.registry import Call
+from django_durable.declarations.registry import Call
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.workflows.replay.failures import Failures, Kind
 from django_durable.workflows.replay.kept_calls import CallSummary

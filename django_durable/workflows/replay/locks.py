@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from types import FrameType
 from typing import Any
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.workflows.replay.branches import DRIVER, Branches, awaits_plain_future, list_awaits
 
 ACQUIRING = {"__aenter__", "acquire", "acquire_on_behalf_of"}

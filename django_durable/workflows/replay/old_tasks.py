@@ -21,9 +21,9 @@ from django_durable.core.record_names import (
     build_record_name,
 )
 from django_durable.core.run import Run
+from django_durable.declarations.registry import workflows
 from django_durable.models import Message, WorkflowStatus
 from django_durable.payloads import serializer
-from django_durable.registry import workflows
 from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.runs.fingerprints import (
     LENGTH,

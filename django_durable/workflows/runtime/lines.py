@@ -9,7 +9,7 @@ from itertools import takewhile
 from types import FrameType
 from typing import Any
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.workflows.replay.branches import list_awaits
 from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.runtime.own_code import is_own_code

@@ -9,8 +9,8 @@ from functools import lru_cache
 from pathlib import PurePath
 from types import FrameType
 
-from django_durable import compat
-from django_durable.registry import workflows
+from django_durable.core import compat
+from django_durable.declarations.registry import workflows
 from django_durable.workflows.runtime.current import run_here
 
 NOT_THE_PROJECT = {"asgiref", "django", "django_durable"}  # even if they are installed from a checkout

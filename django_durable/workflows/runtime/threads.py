@@ -17,7 +17,7 @@ from weakref import WeakKeyDictionary, ref
 
 from asgiref.sync import sync_to_async
 
-from django_durable import compat
+from django_durable.core import compat
 from django_durable.database import tenants
 from django_durable.database.retry import remember_outage
 from django_durable.exceptions import ControlFlow, GivenUp

@@ -7,7 +7,7 @@ module looks for, only the warning is lost.
 import sys
 from types import FrameType
 
-from django_durable import compat
+from django_durable.core import compat
 
 TENACITY_MODULES = {"tenacity", "tenacity.asyncio", "tenacity._asyncio"}
 BACKOFF_MODULES = {"backoff._async", "backoff._sync"}

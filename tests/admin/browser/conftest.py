@@ -14,8 +14,8 @@ from django.test import Client
 from django.test.utils import override_settings
 from pytest_django.live_server_helper import LiveServer
 
+from django_durable.declarations.registry import workflows
 from django_durable.models.sync import sync_limits
-from django_durable.registry import workflows
 from tests.admin.incident.settings import DURABLE
 
 NAMES = ("chromium", "chromium-browser", "google-chrome")

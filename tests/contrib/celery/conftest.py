@@ -11,7 +11,7 @@ from django.core.management import call_command
 from django.test import modify_settings
 
 from django_durable.core.prefork import prefork_sources
-from django_durable.registry import workflows
+from django_durable.declarations.registry import workflows
 from django_durable.signals import code_loaded, process_started, process_stopping
 from tests.contrib.celery import project
 from tests.support.workers import WorkerProcess

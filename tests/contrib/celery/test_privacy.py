@@ -22,7 +22,8 @@ from django.db import connection, transaction
 from django.utils import timezone
 
 import django_durable as durable
-from django_durable import control, discovery, schedules, step, workflow
+from django_durable import control, schedules, step, workflow
+from django_durable.declarations import discovery
 from django_durable.erasure import erase
 from django_durable.models import WorkflowStatus
 from django_durable.payloads.configured import _import_serializer

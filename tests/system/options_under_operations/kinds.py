@@ -3,7 +3,7 @@
 from inspect import signature
 
 from django_durable import decorators, workflow
-from django_durable.registry import schedulable_tasks, workflows
+from django_durable.declarations.registry import schedulable_tasks, workflows
 from tests.support.declarations import undeclare
 from tests.system.options_under_operations.case import to_time
 

@@ -6,8 +6,8 @@ import pytest
 from django.core.management import call_command
 from django.db import connections
 
+from django_durable.declarations.registry import workflows
 from django_durable.models import Queue
-from django_durable.registry import workflows
 from tests.system.several_databases.project import DECLARATIONS, ROUTERS, SETTING
 
 

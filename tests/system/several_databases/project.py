@@ -1,7 +1,7 @@
 """A router and workflows of a project that keeps the queues named bulk… in a second database."""
 
 from django_durable import control, recv, send, set_event, step, workflow, write_stream
-from django_durable.registry import workflows
+from django_durable.declarations.registry import workflows
 
 ROUTERS = [f"{__name__}.QueueRouter"]
 SETTING = {"EXTRA_DATABASES": ["second"], "QUEUES": {"bulk": {}, "mail": {}}, "SUSPEND_AFTER": 0}

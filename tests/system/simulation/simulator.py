@@ -10,7 +10,7 @@ import warnings
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from django_durable.registry import workflows
+from django_durable.declarations.registry import workflows
 from django_durable.worker.services import base
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.maintenance import Prune

@@ -11,7 +11,8 @@ from typing import Any
 from django.conf import settings as django_settings
 from django.db import OperationalError, connection, transaction
 
-from django_durable import conf, control, send
+from django_durable import control, send
+from django_durable.core import conf
 from django_durable.core.states import ACTIVE, FINAL
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import Limit, Queue

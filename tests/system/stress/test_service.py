@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 from django.db import connection
 
-from django_durable.conf import settings
+from django_durable.core.conf import settings
 from django_durable.models import Executor
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.services.base import Service, ServiceThread

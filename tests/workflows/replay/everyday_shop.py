@@ -13,7 +13,7 @@ from django.db import connection
 
 from django_durable import send, workflow_id
 from django_durable.claims.claimer import Claimer
-from django_durable.registry import workflows
+from django_durable.declarations.registry import workflows
 from django_durable.runs.writer import Writer
 from django_durable.testing import drain, shift
 from django_durable.testing.draining import _claim_ready, _recover_crashed, _register_executor

@@ -9,9 +9,10 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.management import call_command
 from django.core.management.sql import emit_post_migrate_signal
 
-from django_durable import discovery, schedule, workflow
+from django_durable import schedule, workflow
+from django_durable.declarations import discovery
+from django_durable.declarations.registry import workflows
 from django_durable.models import Schedule
-from django_durable.registry import workflows
 from django_durable.signals import code_loaded
 
 USES_PACKAGE = "from django_durable import workflow\n"

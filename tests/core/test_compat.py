@@ -23,7 +23,7 @@ from django.dispatch import Signal
 from django.template.loader import render_to_string
 from django.test.utils import CaptureQueriesContext
 
-from django_durable import compat
+from django_durable.core import compat
 from tests.testapp.models import Customer, Ledger, Order
 
 get_thread_name = sync_to_async(lambda: threading.current_thread().name)

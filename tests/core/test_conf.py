@@ -6,8 +6,8 @@ from datetime import timedelta
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from django_durable.conf import FINAL_STATUSES, KEYS, Settings
-from django_durable.conf import settings as durable
+from django_durable.core.conf import FINAL_STATUSES, KEYS, Settings
+from django_durable.core.conf import settings as durable
 
 
 def test_the_durable_setting_is_cached_until_it_changes(settings):

@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 import pytest
 
+from django_durable.declarations.registry import Registry
 from django_durable.exceptions import DuplicateDeclaration, UnknownWorkflow
-from django_durable.registry import Registry
 
 
 class Declared(NamedTuple):

@@ -1,6 +1,6 @@
 """The private and undocumented APIs of Python, asyncio, asgiref, Django and psycopg that the package uses.
 
-`tests/test_compat.py` tests most of them, so it shows what a new release of a dependency has changed. Two
+`tests/core/test_compat.py` tests most of them, so it shows what a new release of a dependency has changed. Two
 kinds of use stay with the code that needs them: the internals of a Django class that the package extends or
 builds, such as `SimpleLazyObject` and `TaskResult`, and the private names of optional packages.
 

@@ -180,4 +180,4 @@ def _clear_cache(*, setting: str, **_: object) -> None:
         settings.cache_clear()
 
 
-setting_changed.connect(_clear_cache, dispatch_uid="django_durable.conf")
+setting_changed.connect(_clear_cache, dispatch_uid="django_durable.core.conf")

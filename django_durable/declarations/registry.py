@@ -8,7 +8,6 @@ from functools import lru_cache, partial
 from types import FunctionType, MethodType
 from typing import Any, ClassVar, Final, Literal, NamedTuple
 
-from django_durable import discovery
 from django_durable.core.adapters import Adapter, adapters
 from django_durable.core.durations import in_seconds
 from django_durable.core.options import NAMES, Options
@@ -23,6 +22,7 @@ from django_durable.core.validators import (
     check_template,
     is_template,
 )
+from django_durable.declarations import discovery
 from django_durable.exceptions import (
     DuplicateDeclaration,
     InvalidIdentifier,

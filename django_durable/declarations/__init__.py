@@ -1,0 +1,1 @@
+"""What the decorators declare, and how a process finds the project's declarations."""
