@@ -14,7 +14,15 @@ from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.multiprocess import MultiProcessCollector
 from prometheus_client.registry import Collector
 
-from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
+from django_durable.core.run import (
+    Cancelled,
+    Completed,
+    Deferred,
+    Failed,
+    NoLongerOwned,
+    Quarantined,
+    Waiting,
+)
 from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.instrumentation import Span, subscribe
@@ -31,7 +39,7 @@ OUTCOME_LABELS: dict[type, str] = {
     Completed: "completed",
     Failed: "failed",
     Cancelled: "cancelled",
-    Parked: "parked",
+    Quarantined: "parked",
     Deferred: "deferred",
     Waiting: "waiting",
     NoLongerOwned: "overtaken",

@@ -17,7 +17,7 @@ from weakref import WeakKeyDictionary
 from pydantic_ai.concurrency import AbstractConcurrencyLimiter
 from pydantic_ai.usage import RunUsage
 
-from django_durable.core.header_keys import USAGE_HEADER
+from django_durable.core.headers import USAGE_HEADER
 from django_durable.core.validators import is_number
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
@@ -69,7 +69,7 @@ def track_usage(workflow: WorkflowContext, usage: RunUsage) -> UsageTotals:
 
 def _get_earlier_usage(workflow: WorkflowContext) -> dict[str, float]:
     """Return the usage totals saved at the run's last continue_as_new(), ignoring malformed values."""
-    stored = json.loads(workflow.run.headers).get(USAGE_HEADER) if workflow.run.restarts else None
+    stored = workflow.run.headers.get(USAGE_HEADER) if workflow.run.headers.restarts else None
     if not isinstance(stored, dict):
         return {}
     return {name: stored[name] for name in (*COUNTS, "cost") if is_number(stored.get(name))}

@@ -8,7 +8,7 @@ from django_durable.core.adapters import Dependents, PlainCall, adapters
 from django_durable.core.compat import call_despite_loop, get_running_loop
 from django_durable.core.conf import settings
 from django_durable.core.cron_lines import CELERY_FIELDS, list_celery_fields
-from django_durable.core.header_keys import BEGUN_BY_HEADER
+from django_durable.core.headers import BEGUN_BY_HEADER
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.retry import Backoff
 from django_durable.database import clock

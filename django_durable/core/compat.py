@@ -1,8 +1,8 @@
 """The private and undocumented APIs of Python, asyncio, asgiref, Django and psycopg that the package uses.
 
-`tests/core/test_compat.py` tests most of them, so it shows what a new release of a dependency has changed. Two
-kinds of use stay with the code that needs them: the internals of a Django class that the package extends or
-builds, such as `SimpleLazyObject` and `TaskResult`, and the private names of optional packages.
+`tests/core/test_compat.py` tests most of them, so it shows what a new release of a dependency has changed.
+Two kinds of use stay with the code that needs them: the internals of a Django class that the package extends
+or builds, such as `SimpleLazyObject` and `TaskResult`, and the private names of optional packages.
 
 `cache_content_types_by_schema()` needs django-tenants, so it is tested in `tests/system/production_stack`.
 The functions that serve `core/observed_calls` are tested through its observers, in `tests/workflows`.

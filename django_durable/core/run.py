@@ -4,14 +4,13 @@
 waiting for, and `Outcome` why the worker stopped executing it.
 """
 
-import json
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
-from django_durable.core.header_keys import FOLLOWS_HEADER, RESTARTS_HEADER, TASK_HEADER
+from django_durable.core.headers import TASK_HEADER, Headers
 
 
 class Fence(NamedTuple):
@@ -45,7 +44,7 @@ class Run(NamedTuple):
     started_us: int
     deadline_us: int | None
     parent: str | None
-    headers: str  # JSON
+    headers: Headers
     rank: int
     seq: int
     has_history: bool
@@ -53,6 +52,13 @@ class Run(NamedTuple):
     was_interrupted: bool = False  # whether an execution of the run has ever been cut off
     is_lenient: bool = False  # whether it began before 0.12.0, and may finish without that version's rules
     was_woken: bool = False  # whether this claim has ended a wait
+
+    @classmethod
+    def from_row(cls, row: Sequence[Any]) -> Run:
+        """Build a run from a row with the columns of `fragments/claimed_run_columns`."""
+        values = list(row)
+        values[HEADERS_COLUMN] = Headers(row[HEADERS_COLUMN])
+        return cls(*values)
 
     @property
     def fence(self) -> Fence:
@@ -67,19 +73,9 @@ class Run(NamedTuple):
         return self.claims - 1
 
     @property
-    def restarts(self) -> int:
-        """How many times the run has called continue_as_new()."""
-        return int(json.loads(self.headers).get(RESTARTS_HEADER, 0)) if RESTARTS_HEADER in self.headers else 0
-
-    @property
-    def follows(self) -> str | None:
-        """If this run is another run's failure handler or undoes its steps, that run's id; otherwise None."""
-        return json.loads(self.headers).get(FOLLOWS_HEADER) if FOLLOWS_HEADER in self.headers else None
-
-    @property
     def was_task(self) -> bool:
         """Whether a release before 0.12.0 has begun the run as a task. It may be a workflow by now."""
-        return self.is_lenient and TASK_HEADER in json.loads(self.headers)
+        return self.is_lenient and TASK_HEADER in self.headers
 
     @property
     def created_at(self) -> datetime:
@@ -92,6 +88,9 @@ class Run(NamedTuple):
     @property
     def deadline(self) -> datetime | None:
         return None if self.deadline_us is None else from_microseconds(self.deadline_us)
+
+
+HEADERS_COLUMN = Run._fields.index("headers")
 
 
 def microseconds(instant: datetime) -> int:
@@ -213,7 +212,7 @@ class Cancelled:
 
 
 @dataclass(frozen=True, slots=True)
-class Parked:
+class Quarantined:
     error: str
 
 
@@ -260,4 +259,4 @@ class NoLongerOwned:
     """The worker no longer owns the run, as after a cancel or a takeover, and must write nothing for it."""
 
 
-Outcome = Completed | Failed | Cancelled | Parked | Deferred | Waiting | NoLongerOwned
+Outcome = Completed | Failed | Cancelled | Quarantined | Deferred | Waiting | NoLongerOwned

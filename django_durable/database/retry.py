@@ -1,7 +1,7 @@
 """Opens transactions, and retries database work after a conflict or an outage.
 
-The package's own statements are retried for as long as an outage lasts (`RetryState`). User code may be the
-cause of its own outage, so it gets a limited number of retries (`UserCodeRetryState`).
+The package's own statements are retried for as long as an outage lasts (`TransactionRetries`). User code may
+be the cause of its own outage, so it gets a limited number of retries (`UserCodeRetries`).
 """
 
 import logging
@@ -92,7 +92,7 @@ def bounded_transaction(using: str) -> Iterator[None]:
         yield
 
 
-class RetryState:
+class TransactionRetries:
     """Decides whether to repeat a failed transaction, and when.
 
     It retries indefinitely after outages and timeouts. After a conflict, such as a deadlock, it retries a
@@ -146,7 +146,7 @@ class RetryState:
         return CONFLICT_BACKOFF.delay(self.conflicts)
 
 
-class UserCodeRetryState(RetryState):
+class UserCodeRetries(TransactionRetries):
     """Decides whether and when to retry a step or a workflow function that a database outage interrupted."""
 
     def __init__(self, using: str, subject: str) -> None:
@@ -179,7 +179,7 @@ class UserCodeRetryState(RetryState):
 
 def retry_on_outage[R](action: Callable[[], R], using: str) -> R:
     """Call `action`, which must be a whole transaction, and retry it after outages and conflicts."""
-    state = RetryState(using)
+    state = TransactionRetries(using)
     while True:
         try:
             return action()
@@ -194,7 +194,7 @@ def run_in_transaction[R](action: Callable[[], R], using: str) -> R:
 
     There is no retry inside the caller's transaction, because all of that would have to be repeated.
     """
-    state = RetryState(using)
+    state = TransactionRetries(using)
     is_nested = is_in_transaction(using)
     while True:
         try:

@@ -13,7 +13,7 @@ from uuid import UUID
 from django.db.models import Count, Q, QuerySet, Value
 from django.db.models.functions import TruncDay, TruncHour
 
-from django_durable.core.header_keys import BEGUN_HEADER, BOUNCES_HEADER, FOLLOWS_HEADER
+from django_durable.core.headers import BEGUN_HEADER, BOUNCES_HEADER, FOLLOWS_HEADER
 from django_durable.core.options import Options
 from django_durable.core.states import ALL_STATUSES, RETRYING, Status, find_status
 from django_durable.core.validators import check_aware_datetime, check_boolean, check_integer, invalid

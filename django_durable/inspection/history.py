@@ -21,7 +21,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.core.conf import settings
-from django_durable.core.header_keys import RESTARTED_AT_HEADER
+from django_durable.core.headers import RESTARTED_AT_HEADER
 from django_durable.core.record_names import (
     BATCH_POSITION,
     CLOSE_STREAM,

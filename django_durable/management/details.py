@@ -7,7 +7,7 @@ from typing import Any
 
 from django_durable import control
 from django_durable.core.durations import in_words
-from django_durable.core.header_keys import FOLLOWS_HEADER, OCCURRENCE_HEADER
+from django_durable.core.headers import FOLLOWS_HEADER, OCCURRENCE_HEADER
 from django_durable.core.instants import format_instant
 from django_durable.core.record_names import BATCH_POSITION, GIVEN_UP, RETRIES, WAITS
 from django_durable.core.states import LABELS, PARKED, RETRYING, TIMED_OUT, Status

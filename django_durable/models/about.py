@@ -8,7 +8,7 @@ from typing import Any
 
 from django.db.models import BooleanField, Func, Q, Value
 
-from django_durable.core.header_keys import ABOUT_HEADER
+from django_durable.core.headers import ABOUT_HEADER
 from django_durable.database.statements import is_storable, text_array
 from django_durable.payloads.row_keys import expand_row_keys
 

@@ -245,7 +245,7 @@ class Claim:
 
 
 def _to_runs(rows: Rows) -> list[Run]:
-    return [Run(*row) for row in rows if row[0] is not None]
+    return [Run.from_row(row) for row in rows if row[0] is not None]
 
 
 def _sort_runs(rows: Rows) -> list[Run]:

@@ -21,7 +21,7 @@ from django_durable.core.run import (
     Failed,
     Fence,
     NoLongerOwned,
-    Parked,
+    Quarantined,
     Released,
     Waiting,
 )
@@ -35,7 +35,7 @@ from django_durable.runs.ownership import Witnesses, are_single_steps, build_che
 from django_durable.runs.waits import Topic, build_suspend_params, build_wake_params
 from django_durable.runs.writes import Change, Children, ChildrenRejected, CommitCheck, Ending, Receipt
 
-STATUSES = {Completed: Status.SUCCESS, Failed: Status.ERROR, Cancelled: Status.CANCELLED, Parked: PARKED}
+STATUSES = {Completed: Status.SUCCESS, Failed: Status.ERROR, Cancelled: Status.CANCELLED, Quarantined: PARKED}
 REVOKED = (
     "The database has failed over or restarted, and recent writes of run %r may be lost. "
     "The run will be replayed from its remaining records."

@@ -6,7 +6,7 @@ from enum import StrEnum
 
 from django.utils.translation import ngettext_lazy
 
-from django_durable.core.header_keys import HANDLER_HEADER
+from django_durable.core.headers import HANDLER_HEADER
 from django_durable.core.states import FINAL, Status
 from django_durable.declarations.registry import workflows
 from django_durable.models.workflow import UNDO_WORKFLOW, WorkflowStatus

@@ -8,7 +8,7 @@ from functools import partial
 from django.db import connections, transaction
 from django.db.models import Q
 
-from django_durable.core.header_keys import FOLLOWS_HEADER, SHARED_HEADER
+from django_durable.core.headers import FOLLOWS_HEADER, SHARED_HEADER
 from django_durable.core.states import sources
 from django_durable.database import routing
 from django_durable.models.about import is_about

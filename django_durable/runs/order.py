@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from itertools import batched
 from typing import Any
 
-from django_durable.core.header_keys import AFTER_HEADER, TURN_HEADER
+from django_durable.core.headers import AFTER_HEADER, TURN_HEADER
 from django_durable.database import statements
 from django_durable.database.querysets import unindexed
 from django_durable.database.statements import is_storable

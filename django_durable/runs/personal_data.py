@@ -17,7 +17,7 @@ from django.db.models import CASCADE, PROTECT, RESTRICT, Exists, Model, OuterRef
 from django.db.models.fields.json import KT
 
 from django_durable.core.adapters import adapters, holds_message
-from django_durable.core.header_keys import (
+from django_durable.core.headers import (
     FOLLOW_UPS_HEADER,
     FOLLOWS_HEADER,
     RESTARTED_AT_HEADER,

@@ -1,7 +1,5 @@
 """Keeps the calls of one tenant of django-tenants from counting as duplicates of another's."""
 
-import json
-
 from django_durable.core.validators import MAX_BYTES
 from django_durable.database import tenants
 from django_durable.runs.caller_context import capture, omitting_locale, read_tenant_schema
@@ -13,7 +11,7 @@ def find_tenant() -> str | None:
     if not tenants.is_installed():
         return None
     with omitting_locale():
-        return read_tenant_schema(json.dumps(capture()))
+        return read_tenant_schema(capture())
 
 
 def add_tenant(key: str) -> str:

@@ -1,6 +1,5 @@
 """The `@schedule` decorator, and `occurrence()`, which tells a run the time for which it was scheduled."""
 
-import json
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta, tzinfo
@@ -10,7 +9,6 @@ from django.utils.timezone import get_default_timezone_name
 
 from django_durable.core.cron import LONGEST_NAME, build_times
 from django_durable.core.cron_lines import read_cron
-from django_durable.core.header_keys import OCCURRENCE_HEADER
 from django_durable.core.instants import time_zone
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_optional_duration
@@ -187,5 +185,4 @@ def occurrence() -> datetime | None:
     Return None if the run was not started by a schedule.
     """
     context = enclosing_workflow()
-    timestamp = None if context is None else json.loads(context.run.headers).get(OCCURRENCE_HEADER)
-    return None if timestamp is None else datetime.fromisoformat(timestamp)
+    return None if context is None else context.run.headers.occurrence

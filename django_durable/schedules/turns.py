@@ -6,7 +6,7 @@ Instead of being dropped as duplicates, these runs execute one at a time. See do
 from collections.abc import Sequence
 from functools import partial
 
-from django_durable.core.header_keys import TURN_HEADER
+from django_durable.core.headers import TURN_HEADER
 from django_durable.core.options import Options
 from django_durable.database import statements
 from django_durable.database.retry import transaction

@@ -1,6 +1,5 @@
 """Simulates the passage of time by shifting stored timestamps. The real clock does not change."""
 
-import json
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import timedelta
@@ -10,7 +9,6 @@ from django.core.exceptions import ImproperlyConfigured
 from django.test import override_settings
 
 from django_durable.core import compat
-from django_durable.core.header_keys import SHIFTED_HEADER
 from django_durable.core.record_names import SLEEP, TIMERS
 from django_durable.core.run import Run
 from django_durable.core.states import Status
@@ -62,7 +60,7 @@ def shift(by: timedelta | float | str) -> None:
 @contextmanager
 def inheriting_shift(run: Run) -> Iterator[None]:
     """Make `now()` agree with that of `run` in the runs that the block creates, such as its children."""
-    shifted = json.loads(run.headers).get(SHIFTED_HEADER)
+    shifted = run.headers.shifted
     began = {using: clock.read(using) for using in routing.visible()} if shifted else {}
     yield
     for using, since in began.items():

@@ -1,6 +1,5 @@
 """Gives an adapter, such as the one for Celery, access to the run that is executing its task."""
 
-import json
 import time
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
@@ -10,7 +9,7 @@ from typing import Any, Protocol
 from django.conf import settings as django_settings
 from django.utils import timezone, translation
 
-from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
+from django_durable.core.headers import LANGUAGE_HEADER, TIMEZONE_HEADER
 from django_durable.core.options import Options
 from django_durable.database.locks import BACKOFF
 from django_durable.database.retry import check_login, remember_outage
@@ -102,7 +101,7 @@ def read_error(run_id: str) -> BaseException | None:
 @contextmanager
 def default_locale() -> Iterator[None]:
     """Within the block, use the project's default language and time zone instead of the run's own."""
-    headers = json.loads(get_run_context().run.headers)
+    headers = get_run_context().run.headers
     with ExitStack() as stack:
         if LANGUAGE_HEADER in headers:
             stack.enter_context(translation.override(django_settings.LANGUAGE_CODE))

@@ -4,7 +4,6 @@ Using such an argument raises ReferenceLost in every replay. An instance that is
 its primary key, so that the run can still be replayed.
 """
 
-import json
 from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import nullcontext
@@ -13,7 +12,7 @@ from typing import Any
 from django.core.exceptions import ValidationError
 from django.db import ProgrammingError, connections, transaction
 
-from django_durable.core.header_keys import LOST_ROWS_HEADER
+from django_durable.core.headers import LOST_ROWS_HEADER, Headers
 from django_durable.models import WorkflowStatus
 from django_durable.payloads.lazy_instances import Reference, get_unfetched
 from django_durable.payloads.model_labels import get_model
@@ -25,20 +24,20 @@ from django_durable.workflows.runtime.context import WorkflowContext
 def mark_lost_rows(context: WorkflowContext, references: Sequence[Reference]) -> None:
     """Make every use of these arguments raise ReferenceLost if their rows were gone when the run started."""
     run = context.run
-    round_key = str(run.restarts)  # continue_as_new() replaces the arguments.
-    lost = json.loads(run.headers).get(LOST_ROWS_HEADER, {}).get(round_key, [])
-    if not (run.has_history or context.is_dry_run):
+    restarts = run.headers.restarts  # continue_as_new() replaces the arguments.
+    lost = run.headers.get_lost_rows(restarts)
+    if not run.has_history:
         with outside_body(context):
             missing = _find_missing(references)
             if missing or lost:
                 stored = WorkflowStatus.objects.using(context.using).filter(pk=run.id)
                 headers, executor, error = stored.values_list("headers", "last_executor", "error").get()
-                lost = headers.get(LOST_ROWS_HEADER, {}).get(round_key, [])
+                lost = Headers(headers).get_lost_rows(restarts)
                 # An error that used no attempt comes from a worker that lacked the code to start the run.
                 has_started = context.history or run.attempt or (executor is not None and error is None)
                 if not has_started:
                     lost = missing
-                    add_headers(context, {LOST_ROWS_HEADER: {round_key: lost}})
+                    add_headers(context, {LOST_ROWS_HEADER: {str(restarts): lost}})
     # The header identifies the instances by position, because the arguments may be encrypted.
     for position in set(lost).intersection(range(len(references))):
         references[position].__dict__["_was_missing"] = True

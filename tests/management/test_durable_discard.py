@@ -11,7 +11,7 @@ from django.db import connection, models
 from django.db.models.functions import Now
 
 from django_durable import Status, control, recv, schedule, step, workflow
-from django_durable.core.header_keys import BACKFILL_HEADER
+from django_durable.core.headers import BACKFILL_HEADER
 from django_durable.core.states import PARKED
 from django_durable.health.invariants import violations
 from django_durable.management.commands.durable_discard import Command

@@ -21,7 +21,7 @@ from django_durable.core.run import (
     Deferred,
     Failed,
     NoLongerOwned,
-    Parked,
+    Quarantined,
     Wait,
     Waiting,
 )
@@ -212,7 +212,7 @@ ENDS = [
     (Completed("secret"), "INFO", "succeeded"),
     (Failed(describe(ValueError("no stock\nat all"))), "ERROR", "failed: ValueError: no stock"),
     (Cancelled("{}"), "INFO", "cancelled"),
-    (Parked("{}"), "ERROR", "parked"),
+    (Quarantined("{}"), "ERROR", "parked"),
     (
         Deferred(5.0, failures=1, cause=ValueError("x")),
         "WARNING",

@@ -61,7 +61,7 @@ def test_a_pool_that_leaves_no_connection_for_a_run_is_refused(pool):
 
 def test_count_connections_adds_a_connection_per_slot_once_an_isolated_step_is_declared(monkeypatch):
     declared: set[str] = set()
-    for module in ("registry", "worker.startup"):
+    for module in ("declarations.registry", "worker.startup"):
         monkeypatch.setattr(f"django_durable.{module}.isolated_steps", declared)
 
     @workflow

@@ -49,7 +49,7 @@ from django_durable.admin.runs.filters import (
     may_search_payloads,
 )
 from django_durable.admin.runs.panel import RowPages
-from django_durable.core.header_keys import ABOUT_HEADER, RESTARTS_HEADER
+from django_durable.core.headers import ABOUT_HEADER, RESTARTS_HEADER
 from django_durable.core.record_names import WAITS
 from django_durable.core.states import PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.exceptions.messages import legible

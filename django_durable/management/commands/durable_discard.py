@@ -9,7 +9,7 @@ from django.db import IntegrityError, connections, transaction
 from django.db.models import QuerySet
 from django.db.models.functions import Now
 
-from django_durable.core.header_keys import BACKFILL_HEADER
+from django_durable.core.headers import BACKFILL_HEADER
 from django_durable.core.instants import format_instant
 from django_durable.core.states import ACTIVE, PARKED
 from django_durable.database import routing, statements

@@ -11,7 +11,7 @@ from django.db.models.functions import Coalesce
 
 from django_durable import control
 from django_durable.core.conf import settings
-from django_durable.core.header_keys import HANDLER_HEADER, UNDO_HEADER, VERSION_HEADER
+from django_durable.core.headers import HANDLER_HEADER, UNDO_HEADER, VERSION_HEADER
 from django_durable.database import routing
 from django_durable.declarations.registry import workflows
 from django_durable.inspection.dry_run import replay_all

@@ -14,7 +14,7 @@ from django.db.models import Max
 
 from django_durable.core.conf import is_given
 from django_durable.core.crashes import ALONE_AFTER, CRASHES_ALONE
-from django_durable.core.header_keys import EXEMPT_CRASHES_HEADER, RESTARTS_HEADER
+from django_durable.core.headers import EXEMPT_CRASHES_HEADER, RESTARTS_HEADER
 from django_durable.core.run import microseconds
 from django_durable.core.states import Status
 from django_durable.database import statements

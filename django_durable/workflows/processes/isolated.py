@@ -41,7 +41,7 @@ from django_durable.workflows.processes.channel import (
     ChannelMessage,
     IsolatedCall,
     IsolatedResult,
-    Kind,
+    MessageKind,
     Target,
 )
 from django_durable.workflows.processes.process import (
@@ -61,7 +61,7 @@ from django_durable.workflows.runtime.threads import wait_uncancellable
 # The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
 ASYNC_PROCESSES = 8
 # These messages may follow each other too closely for a wait for the next one to time out.
-FREQUENT = (Kind.LEAVES_SLOT, Kind.REPORT, Kind.QUERY)
+FREQUENT = (MessageKind.LEAVES_SLOT, MessageKind.REPORT, MessageKind.QUERY)
 SIGNALLED = "failed after a stop signal had reached all of its processes"
 NO_FORK_SERVER = (
     "has no process, because the fork server could not load the project or was killed (its error is in the "
@@ -334,12 +334,12 @@ class ProcessCall:
             release_wanted_connections()
             process.call(pickled, self.target.limits, pool.recycling)
             with self._waiting_for(Obstacle.PROCESS):
-                self._wait_for(Kind.STARTED)
-            is_on_time = self._wait_for(Kind.READY, Kind.RETIRING)
+                self._wait_for(MessageKind.STARTED)
+            is_on_time = self._wait_for(MessageKind.READY, MessageKind.RETIRING)
             if is_on_time:
                 is_reusable = self._finish()
         except exceptions.Superseded:
-            if may_clean_up is not None and Kind.STARTED in self._replies and may_clean_up():
+            if may_clean_up is not None and MessageKind.STARTED in self._replies and may_clean_up():
                 self._terminate()
             raise
         finally:
@@ -348,7 +348,7 @@ class ProcessCall:
             else:
                 last_messages = pool.remove(process)
                 self._replies.update(last_messages)  # The result may have arrived just now.
-            if self._context is not None and Kind.FIRST_LINE in self._replies:
+            if self._context is not None and MessageKind.FIRST_LINE in self._replies:
                 self._context.is_about_to_begin = False
             running.remove(self)
             for wait in self._connection_waits:
@@ -357,7 +357,7 @@ class ProcessCall:
             self._slots[WaitKind.TASK].come_back(timeout=0)
         return self._conclude(Exit(0) if is_reusable else process.exit, is_late=not is_on_time)
 
-    def _wait_for(self, *kinds: Kind, deadline: float = math.inf) -> bool:
+    def _wait_for(self, *kinds: MessageKind, deadline: float = math.inf) -> bool:
         """Handle messages until one of `kinds` arrives or the process exits, and return True.
 
         Return False if the call reaches its timeout or the monotonic `deadline` first.
@@ -386,45 +386,45 @@ class ProcessCall:
     def _handle(self, message: ChannelMessage) -> None:
         self._replies[message.kind] = message.payload
         match message.kind:
-            case Kind.STARTED:
+            case MessageKind.STARTED:
                 self._process.pid = int(message.payload)
                 self._began = time.monotonic()
                 if self._context is not None and self.target.kind == "task":
                     self._context.activity.task_began = self._began
-            case Kind.WANTS_CONNECTION:
+            case MessageKind.WANTS_CONNECTION:
                 wait = ExitStack()
                 self._connection_waits.append(wait)
                 wait.enter_context(requesting_connection())
                 wait.enter_context(self._waiting_for(Obstacle.CONNECTION))
-            case Kind.STOPS_WAITING if self._connection_waits:
+            case MessageKind.STOPS_WAITING if self._connection_waits:
                 self._connection_waits.pop().close()
-            case Kind.LEAVES_SLOT:
+            case MessageKind.LEAVES_SLOT:
                 wait_kind = pickle.loads(message.payload)
                 waiting = self._slots[wait_kind].leave()
                 if waiting or wait_kind is WaitKind.LOCK:
                     self._may_have_left_slot = True
-                self._process.send(ChannelMessage(Kind.WAITING_RUNS, b"%d" % waiting))
-            case Kind.WANTS_SLOT:
+                self._process.send(ChannelMessage(MessageKind.WAITING_RUNS, b"%d" % waiting))
+            case MessageKind.WANTS_SLOT:
                 wait_kind, timeout = pickle.loads(message.payload)
                 asked = time.monotonic()
                 self._slots[wait_kind].come_back(timeout)
                 self._began += time.monotonic() - asked  # The code isn't to blame for that wait.
-                self._process.send(ChannelMessage(Kind.HAS_SLOT))
-            case Kind.PAUSES_TIMEOUT:
+                self._process.send(ChannelMessage(MessageKind.HAS_SLOT))
+            case MessageKind.PAUSES_TIMEOUT:
                 self._seconds_used.append(time.monotonic() - self._began)
                 self._began = math.inf
-            case Kind.RESUMES_TIMEOUT if self._seconds_used:
+            case MessageKind.RESUMES_TIMEOUT if self._seconds_used:
                 self._began = time.monotonic() - self._seconds_used.pop()
-            case Kind.REPORT if self._context is not None:
+            case MessageKind.REPORT if self._context is not None:
                 on_error = partial(record_loss, context=self._context)
                 self._context.host.writer.reporter.report(pickle.loads(message.payload), 0.0, on_error)
-            case Kind.QUERY if self._context is not None:
+            case MessageKind.QUERY if self._context is not None:
                 reporter = self._context.host.writer.reporter
                 try:
                     answer = pickle.dumps(reporter.fetch(pickle.loads(message.payload)))
                 except Error as error:  # The code that sent the query gets the error.
                     answer = pickle.dumps(error)
-                self._process.send(ChannelMessage(Kind.ROWS, answer))
+                self._process.send(ChannelMessage(MessageKind.ROWS, answer))
 
     def _waiting_for(self, obstacle: Obstacle) -> AbstractContextManager[None]:
         return nullcontext() if self._context is None else self._context.activity.waiting_for(obstacle)
@@ -433,14 +433,14 @@ class ProcessCall:
         """Wait until the process is ready for another call or has exited. Return whether it is ready."""
         process = self._process
         # If the call has left its slot, the run that took it may have started one process too many.
-        if Kind.READY in self._replies and not self._may_have_left_slot:
-            has_logged = bool(self._replies[Kind.READY])
+        if MessageKind.READY in self._replies and not self._may_have_left_slot:
+            has_logged = bool(self._replies[MessageKind.READY])
             if has_logged:
                 self._wait_for_logs()
             return True
         process.ask_to_exit()
         self._replies.update(process.wait_for_exit(time.monotonic() + EXIT_TIMEOUT))
-        if Kind.JOINING in self._replies and not process.is_reused:
+        if MessageKind.JOINING in self._replies and not process.is_reused:
             self._wait_for()
         return False
 
@@ -449,7 +449,9 @@ class ProcessCall:
         self._check = lambda: None
         self._soft_timeout = math.inf
         self._process.terminate()
-        has_ended = self._wait_for(Kind.READY, Kind.RETIRING, deadline=time.monotonic() + EXIT_TIMEOUT)
+        has_ended = self._wait_for(
+            MessageKind.READY, MessageKind.RETIRING, deadline=time.monotonic() + EXIT_TIMEOUT
+        )
         if has_ended:
             self._process.ask_to_exit()
             self._process.wait_for_exit(time.monotonic() + EXIT_TIMEOUT)
@@ -466,15 +468,15 @@ class ProcessCall:
     def _conclude(self, ended: Exit, *, is_late: bool) -> ProcessEnding:
         target = self.target
         result = None
-        if Kind.RESULT in self._replies:
-            result = pickle.loads(self._replies[Kind.RESULT])
-            if Kind.JOINING in self._replies and ended.code:
+        if MessageKind.RESULT in self._replies:
+            result = pickle.loads(self._replies[MessageKind.RESULT])
+            if MessageKind.JOINING in self._replies and ended.code:
                 logger.warning(LATE_THREADS, target.title, extra={"event": "threads_killed"})
         elif is_late:
             raise exceptions.StepTimeout(target.name, target.limits.timeout or 0, target.kind)
         elif ended.is_out_of_memory:
             result = IsolatedResult(is_out_of_memory=True)
-        has_started = result is not None or Kind.STARTED in self._replies
+        has_started = result is not None or MessageKind.STARTED in self._replies
         return ProcessEnding(
             result, ended.code, has_started or self._process.was_forked, has_started, ended.was_signalled
         )

@@ -8,7 +8,7 @@ from django_durable.core.own_threads import OwnThreadPool, OwnTimer
 from django_durable.database.statements import Rows
 from django_durable.runs.reports import OnError, Query, Reporter
 from django_durable.runs.writes import Change
-from django_durable.workflows.processes.channel import Kind
+from django_durable.workflows.processes.channel import MessageKind
 from django_durable.workflows.processes.worker_link import WorkerLink
 lazy from django_durable.runs.writer import Writer
 
@@ -66,13 +66,13 @@ class ProcessReporter(Reporter):
                 self._timer = None
             while self._reports:
                 _, report = self._reports.popitem()
-                self._worker.send(Kind.REPORT, pickle.dumps(report.change))
+                self._worker.send(MessageKind.REPORT, pickle.dumps(report.change))
 
     def _ask(self, query: Query) -> Rows | None:
         with self._querying:
             if self._is_closed:
                 return None
-            answer = pickle.loads(self._worker.ask(Kind.QUERY, Kind.ROWS, pickle.dumps(query)))
+            answer = pickle.loads(self._worker.ask(MessageKind.QUERY, MessageKind.ROWS, pickle.dumps(query)))
         if isinstance(answer, Exception):
             raise answer
         rows: Rows | None = answer

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 
 from django_durable.database.locks import Slot, WaitKind
 from django_durable.database.reuse import close_spare_connections
-from django_durable.workflows.processes.channel import ChannelMessage, Inbox, Kind
+from django_durable.workflows.processes.channel import ChannelMessage, Inbox, MessageKind
 
 
 class WorkerLink:
@@ -35,13 +35,13 @@ class WorkerLink:
         """Whether the caller is on the thread that executes the worker's calls."""
         return not self.is_in_fork and threading.current_thread() is threading.main_thread()
 
-    def send(self, kind: Kind, payload: bytes = b"", *, preceded_by: bytes = b"") -> None:
+    def send(self, kind: MessageKind, payload: bytes = b"", *, preceded_by: bytes = b"") -> None:
         """Send a message to the worker, in one system call with any bytes in `preceded_by`."""
         if not self.is_in_fork:
             with self._lock:
                 self._channel.sendall(preceded_by + ChannelMessage(kind, payload).encode())
 
-    def ask(self, kind: Kind, answer: Kind, payload: bytes = b"") -> bytes:
+    def ask(self, kind: MessageKind, answer: MessageKind, payload: bytes = b"") -> bytes:
         """Send a message to the worker, and return the payload of its answer."""
         with self._asking:
             self.send(kind, payload)
@@ -52,11 +52,11 @@ class WorkerLink:
 
     @contextmanager
     def guard_connection_wait(self) -> Iterator[Callable[[], None]]:
-        self.send(Kind.WANTS_CONNECTION)
+        self.send(MessageKind.WANTS_CONNECTION)
         try:
             yield lambda: None  # The worker kills the process at a cancel or a time limit.
         finally:
-            self.send(Kind.STOPS_WAITING)
+            self.send(MessageKind.STOPS_WAITING)
 
 
 class RemoteSlot(Slot):
@@ -75,9 +75,13 @@ class RemoteSlot(Slot):
             if not is_disconnected:
                 return 0
         self._has_asked = True
-        return int(self._worker.ask(Kind.LEAVES_SLOT, Kind.WAITING_RUNS, pickle.dumps(self._wait_kind)))
+        return int(
+            self._worker.ask(MessageKind.LEAVES_SLOT, MessageKind.WAITING_RUNS, pickle.dumps(self._wait_kind))
+        )
 
     def come_back(self, timeout: float | None = None) -> None:
         if self._has_asked:
             self._has_asked = False
-            self._worker.ask(Kind.WANTS_SLOT, Kind.HAS_SLOT, pickle.dumps((self._wait_kind, timeout)))
+            self._worker.ask(
+                MessageKind.WANTS_SLOT, MessageKind.HAS_SLOT, pickle.dumps((self._wait_kind, timeout))
+            )

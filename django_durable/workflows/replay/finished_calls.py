@@ -5,11 +5,10 @@ successful calls of the step that failed, the run stores their hashes, and its r
 again. Calls in an `except` block don't count, because they belong to the failure.
 """
 
-import json
 import sys
 from functools import cached_property
 
-from django_durable.core.header_keys import FINISHED_HEADER
+from django_durable.core.headers import FINISHED_HEADER
 from django_durable.core.run import Run
 from django_durable.declarations.registry import Call
 from django_durable.runs.checkpoints import FailureOrigin
@@ -54,4 +53,4 @@ class FinishedCalls:
 
     @cached_property
     def _stored(self) -> set[str]:
-        return set(json.loads(self._run.headers).get(FINISHED_HEADER, ()))
+        return set(self._run.headers.get(FINISHED_HEADER, ()))

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from functools import cached_property
 from typing import Any
 
-from django_durable.core.header_keys import RESTARTS_HEADER
+from django_durable.core.headers import RESTARTS_HEADER
 from django_durable.core.record_names import (
     CLOSE_STREAM,
     ENQUEUES,
@@ -55,7 +55,7 @@ def _is_plain(row: StoredCheckpoint) -> bool:
 
 
 def _read_marks(row: StoredCheckpoint) -> dict[str, Any]:
-    marks: dict[str, Any] = json.loads(row.fingerprints or "{}")
+    marks: dict[str, Any] = json.loads(row.marks or "{}")
     return marks
 
 

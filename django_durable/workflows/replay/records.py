@@ -146,7 +146,7 @@ def is_light(recorded: StoredCheckpoint) -> bool:
 
 
 def idempotency_key(run: Run, number: StepNumber, name: str) -> str:
-    return build_idempotency_key(run.id, run.restarts, number, number.key, name)
+    return build_idempotency_key(run.id, run.headers.restarts, number, number.key, name)
 
 
 def build_idempotency_key(run_id: str, restarts: int, number: int, call_key: str | None, name: str) -> str:

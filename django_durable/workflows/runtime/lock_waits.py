@@ -9,7 +9,7 @@ import json
 import time
 from datetime import UTC, datetime
 
-from django_durable.core.header_keys import LOCK_WAIT_HEADER
+from django_durable.core.headers import LOCK_WAIT_HEADER
 from django_durable.core.run import Wait
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.locks import LockWait
@@ -38,8 +38,8 @@ def schedule_wake(context: WorkflowContext) -> Wait:
     run = context.run
     journal = context.journal
     now = journal.estimate_time()
-    position = [run.id, run.restarts, len(journal.history), journal.calls]
-    last = json.loads(run.headers).get(LOCK_WAIT_HEADER)
+    position = [run.id, run.headers.restarts, len(journal.history), journal.calls]
+    last = run.headers.get(LOCK_WAIT_HEADER)
     has_moved = last is None or last["position"] != position
     if has_moved or last["until"] <= now:  # Otherwise, something else has woken the run.
         seconds = LOCK_WAIT if has_moved else 2 * last["seconds"]

@@ -4,7 +4,7 @@ Steps, workflow functions and the queries between batches all recover in this wa
 """
 
 from django_durable.database.errors import ErrorKind, classify_error
-from django_durable.database.retry import UserCodeRetryState, wait_out_shortage
+from django_durable.database.retry import UserCodeRetries, wait_out_shortage
 from django_durable.exceptions import WorkerStopping
 from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.faults import Fault, Verdict
@@ -14,7 +14,7 @@ from django_durable.workflows.steps.at_most_once import refuse_repeat
 from django_durable.workflows.steps.limits import check_run
 
 
-def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCodeRetryState) -> Operation:
+def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCodeRetries) -> Operation:
     """Wait out an outage or a transaction conflict. Return whether to retry without using an attempt.
 
     Raise if the run has been cancelled, has passed its deadline, or must be left to another worker. Also
@@ -36,9 +36,7 @@ def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCode
     return True
 
 
-def _wait_out_outage(
-    context: WorkflowContext, error: BaseException, retries: UserCodeRetryState
-) -> Operation:
+def _wait_out_outage(context: WorkflowContext, error: BaseException, retries: UserCodeRetries) -> Operation:
     delay = retries.after_outage(error)
     if delay is None:  # The code keeps causing the outage itself.
         check_run(context)

@@ -4,7 +4,16 @@ from typing import Any
 from uuid import UUID, uuid4
 
 from django_durable import control
-from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Released, Run
+from django_durable.core.run import (
+    Cancelled,
+    Completed,
+    Deferred,
+    Failed,
+    Outcome,
+    Quarantined,
+    Released,
+    Run,
+)
 from django_durable.database import statements
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint
@@ -19,7 +28,7 @@ ENDINGS: dict[str, Outcome] = {
     "complete": Completed("1"),
     "fail": Failed("{}"),
     "cancel": Cancelled("{}"),
-    "park": Parked("{}"),
+    "park": Quarantined("{}"),
     "defer": Deferred(60.0, failures=1),
 }
 

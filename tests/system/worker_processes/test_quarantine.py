@@ -6,7 +6,7 @@ import pytest
 
 from django_durable import Status
 from django_durable.core.crashes import ALONE_AFTER, CRASHES_ALONE
-from django_durable.core.header_keys import EXEMPT_CRASHES_HEADER
+from django_durable.core.headers import EXEMPT_CRASHES_HEADER
 from django_durable.core.states import PARKED
 from django_durable.models import Executor, WorkflowStatus
 from tests.support.waiting import until

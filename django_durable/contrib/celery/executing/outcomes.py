@@ -206,7 +206,7 @@ class TaskBackend(Proxy):  # type: ignore[misc]
             if attempt.uncommitted is not None:
                 attempt.uncommitted_reports.append(report)
             run = integration.get_run_context().run
-            forget_unreported(run.follows or run.id)
+            forget_unreported(run.headers.follows or run.id)
 
     def mark_as_retry(self, *args: Any, **kwargs: Any) -> Any:
         if (attempt := _find_attempt(kwargs.get("request"))) is not None:

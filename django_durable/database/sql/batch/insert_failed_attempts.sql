@@ -7,7 +7,7 @@ WITH {{own_run}}, kept AS (
     INSERT INTO durable_step_output AS s (
         workflow_id, step, name, output, serialization, key, fingerprints, digest, attempts, started_at, completed_at
     )
-    SELECT owned.id, %(step)s, %(name)s, %(output)s, 'json', %(key)s, %(fingerprints)s::text, %(digest)s::text,
+    SELECT owned.id, %(step)s, %(name)s, %(output)s, 'json', %(key)s, %(marks)s::text, %(digest)s::text,
         %(attempts)s, clock_timestamp(), clock_timestamp()
     FROM owned
     ON CONFLICT (workflow_id, step) DO UPDATE

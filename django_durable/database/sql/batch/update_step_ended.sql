@@ -5,6 +5,6 @@
 --   returns    one row
 WITH {{own_run}}
 UPDATE durable_step_output AS s
-SET completed_at = clock_timestamp(), fingerprints = %(fingerprints)s::text
+SET completed_at = clock_timestamp(), fingerprints = %(marks)s::text
 WHERE s.workflow_id = (SELECT owned.id FROM owned) AND s.step = %(step)s
 RETURNING true

@@ -3,11 +3,11 @@
 --   indexes    durable_due
 --   locks      nothing
 --   returns    workflow, call or error class as JSON, whether arguments changed, whether held, count, oldest run's id
-SELECT w.name, split_part({{stop_mark}}, ',"record":', 1), {{has_changed_arguments}}, w.is_held, count(*),
+SELECT w.name, split_part({{stop_mark}}, ',"record":', 1), {{has_changed_arguments}}, w.needs_restart, count(*),
     (array_agg(w.id ORDER BY w.created_at))[1]
 FROM (
     (
-        SELECT w.id, w.name, w.error, w.created_at, false AS is_held FROM durable_workflow_status AS w
+        SELECT w.id, w.name, w.error, w.created_at, false AS needs_restart FROM durable_workflow_status AS w
         WHERE w.status = 'DELAYED' AND w.delay_until <= statement_timestamp() + %(held)s::interval
         ORDER BY w.delay_until LIMIT %(most)s
     ) UNION ALL (

@@ -1,8 +1,14 @@
-"""The keys of a run's `headers` column, grouped by the code that writes them.
+"""A run's headers, which are its JSON metadata: their keys, and the class that reads them.
 
-They must never change, because they appear in existing rows, SQL statements and triggers. In addition, each
-hook in DURABLE["CONTEXT"] uses its dotted path as a key.
+The keys must never change, because they appear in existing rows, SQL statements and triggers. In addition,
+each hook in DURABLE["CONTEXT"] uses its dotted path as a key. `runs.headers` builds the headers of a new run.
 """
+
+import json
+from collections.abc import Iterator, Mapping
+from datetime import datetime
+from functools import cached_property
+from typing import Any
 
 # The oldest format of a worker that may claim the run; see `core.formats`.
 FORMAT_HEADER = "min_format"
@@ -63,3 +69,76 @@ RETRY_HEADER = "retry_state"  # written when an async workflow fails: its `Retry
 FINISHED_HEADER = "finished_calls"
 
 SHIFTED_HEADER = "shifted"  # written by `testing.shift()`: the seconds by which it has moved the run's times
+
+
+class Headers(Mapping[str, Any]):
+    """The headers of a run, given as a dict or as the JSON text that a claim returns.
+
+    The text is parsed only if it has a key that is asked for. It can be large, and most runs need none of it.
+    """
+
+    def __init__(self, stored: str | Mapping[str, Any]) -> None:
+        self._stored = stored
+
+    @cached_property
+    def _values(self) -> Mapping[str, Any]:
+        return json.loads(self._stored) if isinstance(self._stored, str) else self._stored
+
+    def __getitem__(self, key: str) -> Any:
+        return self._values[key]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._values)
+
+    def __len__(self) -> int:
+        return len(self._values)
+
+    def __contains__(self, key: Any) -> bool:
+        return key in self._stored and key in self._values
+
+    def __repr__(self) -> str:
+        return f"Headers({self._stored!r})"
+
+    def get(self, key: str, default: Any = None) -> Any:
+        return self._values.get(key, default) if key in self._stored else default
+
+    @property
+    def restarts(self) -> int:
+        """How many times the run has called continue_as_new()."""
+        return int(self.get(RESTARTS_HEADER, 0))
+
+    @property
+    def follows(self) -> str | None:
+        """If this run is another run's failure handler or undoes its steps, that run's id."""
+        run_id: str | None = self.get(FOLLOWS_HEADER)
+        return run_id
+
+    @property
+    def takes_turns(self) -> bool:
+        """Whether the run is in a line of runs that execute one at a time."""
+        return TURN_HEADER in self
+
+    @property
+    def deadline(self) -> datetime | None:
+        """The deadline that the run's caller has asked for, which a timeout may have brought forward."""
+        return self._get_time(DEADLINE_HEADER)
+
+    @property
+    def occurrence(self) -> datetime | None:
+        """The time for which a schedule has started the run."""
+        return self._get_time(OCCURRENCE_HEADER)
+
+    @property
+    def shifted(self) -> float:
+        """The seconds by which a test has moved the run's times."""
+        seconds: float = self.get(SHIFTED_HEADER, 0)
+        return seconds
+
+    def get_lost_rows(self, restarts: int) -> list[int]:
+        """Return the positions of the instances in a round's arguments that were gone at its start."""
+        positions: list[int] = self.get(LOST_ROWS_HEADER, {}).get(str(restarts), [])
+        return positions
+
+    def _get_time(self, key: str) -> datetime | None:
+        text = self.get(key)
+        return None if text is None else datetime.fromisoformat(text)
