@@ -15,7 +15,8 @@ from pydantic_ai import Agent
 from pydantic_ai._utils import _thread_executor
 
 from django_durable.database import tenants
-from django_durable.workflows.runtime.context import enclosing_workflow, function_here
+from django_durable.workflows.concurrency.state import function_here
+from django_durable.workflows.runtime.context import enclosing_workflow
 from django_durable.workflows.runtime.threads import track_call
 
 _tasks: set[asyncio.Task[None]] = set()  # The loop keeps only weak references to its tasks.

@@ -88,12 +88,7 @@ async def save_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
     if not has_ended and time.monotonic() - used.written_at < PAUSE:
         return
     used.written_at = time.monotonic()
-    write = in_thread(partial(_write, workflow, used.as_json()))
-    if workflow.is_async and workflow.branches.variables is not None:
-        # If the function waited for this unrecorded write, a timeout could beat it only in the replay.
-        workflow.branches.start_background(write)
-    else:
-        await write
+    await workflow.write_unrecorded(in_thread(partial(_write, workflow, used.as_json())))
 
 
 async def record_tool_usage(call_tool: Callable[[Any], Awaitable[Any]], params: Any) -> Any:

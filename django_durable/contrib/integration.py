@@ -51,8 +51,8 @@ from django_durable.workflows.processes.process import (
     wait_for_termination,
 )
 from django_durable.workflows.processes.process_pool import pool as process_pool
-from django_durable.workflows.runtime.hooks import is_draining
 from django_durable.workflows.runtime.hosting import call_on_thread, call_package_code
+from django_durable.workflows.state.host import is_draining
 from django_durable.workflows.steps.at_most_once import build_mark, has_begun, mark_as_begun
 from django_durable.workflows.steps.self_recording import (
     RETRIED_ERROR,

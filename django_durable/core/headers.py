@@ -62,7 +62,7 @@ BEGUN_HEADER = "begun"
 BEGUN_BY_HEADER = "begun_by"  # a random id of the call that has written the mark
 # Written when the code inside an asyncio.wait_for() starts a task, if wait_for() has no task of its own
 TASKLESS_HEADER = "taskless_wait_for"
-# Written by `workflows.runtime.lock_waits`: where a run was suspended behind a lock, and for how long
+# Written by `workflows.concurrency.lock_waits`: where a run was suspended behind a lock, and for how long
 LOCK_WAIT_HEADER = "lock_wait"
 RETRY_HEADER = "retry_state"  # written when an async workflow fails: its `RetryState`
 # Written when a workflow fails: the successful calls that its retry must not repeat. A rewind removes it.

@@ -10,7 +10,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django_durable.core.headers import TASK_HEADER, Headers
+from django_durable.core.headers import Headers
 
 
 class Fence(NamedTuple):
@@ -71,11 +71,6 @@ class Run(NamedTuple):
         Retries and graceful shutdowns don't count. The count is reset when the run is suspended.
         """
         return self.claims - 1
-
-    @property
-    def was_task(self) -> bool:
-        """Whether a release before 0.12.0 has begun the run as a task. It may be a workflow by now."""
-        return self.is_lenient and TASK_HEADER in self.headers
 
     @property
     def created_at(self) -> datetime:

@@ -47,11 +47,12 @@ from django_durable.inspection.payloads import Payload
 from django_durable.models import Executor, Message, WorkflowStatus
 from django_durable.models.history import Event, StepOutput
 from django_durable.payloads.serializer import convert_to_json
-from django_durable.runs.begun_steps import FIRST_ATTEMPT_MARK
 from django_durable.runs.checkpoints import BatchPosition
+from django_durable.runs.history import FIRST_ATTEMPT_MARK
 from django_durable.runs.reasons.waiting import has_missed_heartbeats
 from django_durable.workflows.calls.events import PROGRESS
-from django_durable.workflows.replay import legacy, numbering
+from django_durable.workflows.earlier.numbering import FIRST, WIDTH
+from django_durable.workflows.replay import numbering
 
 REQUEUES = frozenset({"retry", "resume", "rewind", "recover"})  # entries of the activity that queue the run
 
@@ -155,7 +156,7 @@ class Record(NamedTuple):
         """The id of the asyncio task or `keyed()` block that made the call, or "" if there was none."""
         if self.key is not None:
             return self.key.rpartition(":")[0]
-        return str(abs(self.step) // legacy.WIDTH) if abs(self.step) >= legacy.FIRST else ""
+        return str(abs(self.step) // WIDTH) if abs(self.step) >= FIRST else ""
 
 
 @dataclass(slots=True, kw_only=True)

@@ -50,7 +50,7 @@ def _outside_workflows(method: Callable[..., Any], inherited: Callable[..., Any]
         if context is None:
             return method(backend, task, *args, **kwargs)
         # A task from before 0.12.0 has no records of its enqueues, and recognizes them by their arguments.
-        if not context.run.was_task and context.numbering.next not in context.history:
+        if context.rules.recorded_calls and context.numbering.next not in context.history:
             action = f"would skip {type(backend).__name__}.enqueue() by enqueueing {task.module_path}"
             raise refuse(context, NeedsStep(context.run.name, action, find_current_line()))
         return inherited(backend, task, *args, **kwargs)

@@ -19,7 +19,8 @@ from django_durable.runs.commands import postpone
 from django_durable.runs.stops import MARK
 from django_durable.signals import workflow_enqueued
 from django_durable.testing.draining import Drain, EndlessDrain
-from django_durable.workflows.runtime.hooks import Observer, is_draining, observers
+from django_durable.workflows.runtime.hooks import Observer, observers
+from django_durable.workflows.state.host import is_draining
 
 ENQUEUES = {"enqueue()", "enqueue_by_name()", "enqueue_many()", "run_now()", "start()"}
 # These calls can make an existing run ready.

@@ -40,7 +40,8 @@ from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.timing import REREAD_INTERVAL
 from django_durable.workflows.calls.children import enqueue_outside_body
 from django_durable.workflows.calls.handle import Handle
-from django_durable.workflows.runner import DELAY_AFTER_CRASH, Execution, Runner
+from django_durable.workflows.execution import Execution
+from django_durable.workflows.runner import DELAY_AFTER_CRASH, Runner
 from django_durable.workflows.runtime.context import current_workflow
 from django_durable.workflows.state.host import Host
 
@@ -170,7 +171,7 @@ class LocalExecutor(Service):
             self.wake()
         try:
             with routing.DatabaseScope(self.using):
-                Runner(host).execute(execution)
+                Runner(host).execute_here(execution)
         except BaseException:
             deferred = Deferred(DELAY_AFTER_CRASH, keeps_position=True)
             host.writer.end(Ending(execution.fence, deferred), lambda was_owned: None)

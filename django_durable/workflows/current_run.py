@@ -79,8 +79,7 @@ def is_repeated(error: BaseException) -> bool:
     """
     context = get_run_context()
     remember_outage(error, context.using)  # A later blame() of this error must reach the same verdict.
-    stopping = context.host.stopping if context.host.in_worker else None  # A task process can't see it.
-    return blame(error, context.run, context.using, stopping).fault is not Fault.CODE
+    return blame(error, context.run, context.using, context.host).fault is not Fault.CODE
 
 
 def release_if_locked_out(error: BaseException) -> None:

@@ -176,7 +176,7 @@ print(*sys.modules)
         "admin.runs.detail",
         "claims.limited",
         "runs.commands",
-        "workflows.body",
+        "workflows.bodies.base",
         "workflows.steps.attempts",
         "workflows.processes.process",
     ):

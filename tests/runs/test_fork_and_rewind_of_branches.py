@@ -17,7 +17,7 @@ from django_durable import (
     workflow,
 )
 from django_durable.models import EventHistory, Message, StepOutput, StreamEntry
-from django_durable.workflows.replay.legacy import FIRST, WIDTH, get_old_number
+from django_durable.workflows.earlier.numbering import FIRST, WIDTH, get_old_number
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 hits: list[str] = []

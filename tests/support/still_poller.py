@@ -12,7 +12,7 @@ from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.poller import Poller
 from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import ResultWriter
-from django_durable.workflows.runner import Execution
+from django_durable.workflows.execution import Execution
 from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
 

@@ -25,7 +25,7 @@ from django_durable.worker.pool.admission import Throughput
 from django_durable.worker.services.timing import LISTENING_INTERVAL, FullPoll
 from django_durable.worker.signals import StopRequests
 from django_durable.worker.worker import Worker, get_resident_megabytes
-from django_durable.workflows.runner import Execution
+from django_durable.workflows.execution import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.support.waiting import until
 from tests.support.worker_jobs import claim_ready

@@ -2,7 +2,7 @@
 
 import pytest
 
-from django_durable.workflows.outcome import DEFERRALS_PER_SECOND, Deferrals
+from django_durable.workflows.deferrals import DEFERRALS_PER_SECOND, Deferrals
 
 LEAST = 5.0
 

@@ -685,7 +685,7 @@ class TestAfterTheFunctionHasRaised:
         assert done == ["unlock"]
 
     def test_a_cleanup_that_waits_for_a_refused_call_does_not_hang(self, monkeypatch):
-        monkeypatch.setattr("django_durable.workflows.runtime.tasks.MARGIN", 0.05)
+        monkeypatch.setattr("django_durable.workflows.concurrency.tasks.MARGIN", 0.05)
 
         async def order():
             queue = asyncio.Queue()
@@ -786,7 +786,7 @@ class TestAfterTheFunctionHasRaised:
 
 class TestReceivingOnTheLoop:
     def test_a_message_may_arrive_between_the_call_and_its_start(self, monkeypatch):
-        monkeypatch.setattr("django_durable.workflows.calls.messages.TOPICS_CACHE_SECONDS", 0)
+        monkeypatch.setattr("django_durable.workflows.concurrency.mailbox.TOPICS_CACHE_SECONDS", 0)
 
         @step
         def ask():
@@ -805,7 +805,7 @@ class TestReceivingOnTheLoop:
         assert run.result() == "signed"
 
     def test_a_rewind_may_keep_a_cancelled_call(self, monkeypatch):
-        monkeypatch.setattr("django_durable.workflows.runtime.cancellations.MARGIN", 0.05)
+        monkeypatch.setattr("django_durable.workflows.concurrency.cancellations.MARGIN", 0.05)
 
         async def order():
             async with asyncio.TaskGroup() as group:

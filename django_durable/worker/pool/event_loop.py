@@ -16,10 +16,9 @@ from django_durable.core.own_threads import OwnThread
 from django_durable.database.reuse import release_wanted_connections
 from django_durable.runs.caller_context import default_context
 from django_durable.worker.pool.threads import SerialExecutor, ThreadPool
-from django_durable.workflows.replay.branches import CHECK_INTERVAL, cancelled_by
-from django_durable.workflows.runtime.event_loop import WorkflowLoop
+from django_durable.workflows.concurrency.event_loop import WorkflowLoop
 from django_durable.workflows.runtime.hosting import ClosingThreads
-from django_durable.workflows.state.stop import Stop
+from django_durable.workflows.state.stop import CHECK_INTERVAL, Stop, cancelled_by
 
 DATABASE_THREADS = 8
 GRACE = 1.0  # seconds for the `finally` blocks of workflow functions that a shutdown stops

@@ -13,8 +13,7 @@ from django_durable.database.retry import retry_on_outage
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.runs import commands, refusals
 from django_durable.runs.checkpoints import FailureOrigin
-from django_durable.workflows.replay.kept_calls import get_record_key
-from django_durable.workflows.replay.numbering import LAST
+from django_durable.workflows.replay.numbering import LAST, get_record_key
 from django_durable.workflows.runtime.context import WorkflowContext
 
 

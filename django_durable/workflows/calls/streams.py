@@ -88,7 +88,7 @@ def read_stream(run: RunAddress, key: str, position: int) -> Iterator[Any]:
 async def aread_stream(run: RunAddress, key: str, position: int) -> AsyncIterator[Any]:
     page = _begin(run, key, position)
     while not page.ended:
-        page = await adrive(None, _wait_for_page(page, key))
+        page = await adrive(_wait_for_page(page, key))
         for value in page.values:
             yield value
 

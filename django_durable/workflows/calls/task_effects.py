@@ -21,7 +21,6 @@ from django_durable.models import StreamEntry
 from django_durable.payloads import serializer
 from django_durable.runs.fingerprints import dump_call, hash_text, normalize_rows
 from django_durable.runs.tenant_keys import find_tenant
-from django_durable.workflows.replay.old_tasks import EarlierCalls
 from django_durable.workflows.runtime.context import WorkflowContext
 
 ID_LENGTH = 32  # hex digits
@@ -36,7 +35,7 @@ class TaskEffects:
     def __init__(self, context: WorkflowContext) -> None:
         self._journal = context.journal
         self._seen: Counter[str] = Counter()
-        self._earlier = EarlierCalls(context.journal)
+        self._earlier = context.earlier_effects
         self._salt = secrets.token_hex(16)
         self._is_salt_committed = False
         self.closed_streams: set[str] = set()  # the keys of those that this attempt has closed
@@ -56,7 +55,7 @@ class TaskEffects:
         ids, tenant = [], find_tenant()
         for call in calls:
             text = _dump(call)
-            earlier = None if text is None else self._earlier.find_run(name, text)
+            earlier = None if text is None or self._earlier is None else self._earlier.find_run(name, text)
             ids.append(earlier or self._identify([first_name, tenant], _normalize(call, text)))
         return ids
 
@@ -70,7 +69,7 @@ class TaskEffects:
         return {
             each: self._identify([each, topic], text)
             for each in recipients
-            if not self._earlier.has_sent(each, topic, payload, tag)
+            if self._earlier is None or not self._earlier.has_sent(each, topic, payload, tag)
         }
 
     def _identify(self, target: object, arguments: str) -> str:

@@ -39,7 +39,7 @@ from django_durable.core.stacks import log_stacks
 from django_durable.database.connections import close_before_fork
 from django_durable.declarations import discovery
 from django_durable.workflows.processes.supervision import fork_process, supervise
-from django_durable.workflows.replay.branches import CHECK_INTERVAL
+from django_durable.workflows.state.stop import CHECK_INTERVAL
 
 PROGRAM = (
     "import pickle, sys; parent = pickle.load(sys.stdin.buffer); sys.path[:] = parent['sys_path']; "

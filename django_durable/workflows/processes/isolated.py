@@ -52,11 +52,12 @@ from django_durable.workflows.processes.process import (
 )
 from django_durable.workflows.processes.process_pool import EXIT_TIMEOUT, pool
 from django_durable.workflows.processes.supervision import Exit
-from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.runtime.driver import record_loss
-from django_durable.workflows.runtime.hooks import is_draining
 from django_durable.workflows.runtime.threads import wait_uncancellable
+from django_durable.workflows.state.host import is_draining
+from django_durable.workflows.state.rules import ALL_RULES
+from django_durable.workflows.state.stop import CHECK_INTERVAL
 
 # The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
 ASYNC_PROCESSES = 8
@@ -288,6 +289,7 @@ def _pickle_call(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) 
         kwargs,
         step_context()._replace(limit=None),  # The timeout belongs to this process's event loop.
         None if context is None else context.run,
+        ALL_RULES if context is None else context.rules,
         using,
         run_tenant.get(),
         tenants.get_active(),

@@ -33,7 +33,7 @@ from django_durable.database.reuse import close_all
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.payloads import serializer
 from django_durable.workflows.processes.channel import CHUNK_SIZE, LogLevels
-from django_durable.workflows.replay.branches import CHECK_INTERVAL
+from django_durable.workflows.state.stop import CHECK_INTERVAL
 
 END_OF_CALL = b"."
 

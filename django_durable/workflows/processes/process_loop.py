@@ -12,11 +12,11 @@ from django_durable.core import compat
 from django_durable.core.own_threads import OwnThread
 from django_durable.database.reuse import release_wanted_connections
 from django_durable.database.shortages import WaitGuard, is_connection_wanted
-from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow
 from django_durable.workflows.runtime.hosting import ClosingThreads
 from django_durable.workflows.runtime.lines import main_task
 from django_durable.workflows.runtime.threads import wait_for_threads
+from django_durable.workflows.state.stop import CHECK_INTERVAL
 
 _get_threads = cache(ClosingThreads)
 

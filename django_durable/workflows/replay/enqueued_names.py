@@ -10,15 +10,17 @@ from collections.abc import Callable
 from django_durable.core.run import Run
 from django_durable.declarations.registry import workflows
 from django_durable.exceptions import UnexpectedStep
+from django_durable.workflows.state.rules import Rules
 from django_durable.workflows.state.stop import Stop
 
 
 class EnqueuedNames:
     """The workflows and tasks that one call of a workflow function has enqueued."""
 
-    def __init__(self, run: Run, stop: Stop, find_line: Callable[[], str]) -> None:
+    def __init__(self, run: Run, stop: Stop, rules: Rules, find_line: Callable[[], str]) -> None:
         self._run = run
         self._stop = stop
+        self._rules = rules
         self._find_line = find_line
         self._names: set[str] = set()
         # By recorded name: the step number and the name of the first enqueue that took such a record.
@@ -35,7 +37,7 @@ class EnqueuedNames:
         if recorded_name in self._taken or _is_same_function(name, recorded_name):
             return
         self._taken[recorded_name] = number, name
-        if not self._run.is_lenient and workflows.knows(recorded_name):
+        if self._rules.same_enqueues and workflows.knows(recorded_name):
             self._check(recorded_name)
         for each in self._names.copy():
             self._check(each)

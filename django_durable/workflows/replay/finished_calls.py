@@ -12,8 +12,8 @@ from django_durable.core.headers import FINISHED_HEADER
 from django_durable.core.run import Run
 from django_durable.declarations.registry import Call
 from django_durable.runs.checkpoints import FailureOrigin
+from django_durable.workflows.replay.call_summary import CallSummary
 from django_durable.workflows.replay.failures import Failures, Kind
-from django_durable.workflows.replay.kept_calls import CallSummary
 
 
 class FinishedCalls:

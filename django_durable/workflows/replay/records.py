@@ -3,8 +3,10 @@
 In general, a durable call is a generator (`Operation`) that yields what it is waiting for: `Pause` (a short
 delay), `Wait` (the run may be suspended), `AwaitAttempt` (an attempt of an async step) or `Commit` (a
 checkpoint of an async workflow). After each yield, it must check again whether the wait is over. It returns
-the call's value, or a `Raised` tuple holding the call's exception. It may instead end by yielding an
-`OnLoop`, which finishes the call on the event loop.
+the call's value, or a `Raised` tuple holding the call's exception. In an async workflow with several tasks,
+it may also end by yielding an `AwaitResult`.
+
+`OnLoop`, `NonBlocking` and `FromRecord` are shortcuts, which save an async workflow the trip to a thread.
 """
 
 from collections.abc import Awaitable, Callable, Generator
@@ -41,7 +43,7 @@ class NonBlocking(NamedTuple):
 class OnLoop(partial[Awaitable[Any]]):
     """An async function that performs a durable call on the event loop, without using a thread.
 
-    It takes the call's `Cancellation`. A call's generator may yield an `OnLoop` only as its last action.
+    It takes the call's `Cancellation`.
     """
 
 
@@ -59,14 +61,34 @@ class Commit(NamedTuple):
     receipt: Receipt
 
 
+class AwaitResult(NamedTuple):
+    """A request to record another run's result as step `number`, with one poll for all asyncio tasks."""
+
+    number: int
+    run_id: str
+    timeout: float | None
+    until: float | None  # the Unix time of the timeout
+    decode: Callable[[Checkpoint], Any]
+
+
 class FromRecord(NamedTuple):
     """A call that is replayed from its checkpoint without a query."""
 
     recorded: StoredCheckpoint
 
 
-Operation = Generator[Pause | Wait | AwaitAttempt | Commit | OnLoop, Any, Any]
+Operation = Generator[Pause | Wait | AwaitAttempt | Commit | AwaitResult, Any, Any]
 DurableCall = Operation | NonBlocking | OnLoop | FromRecord
+
+
+class CallRequest(NamedTuple):
+    """A durable call that a workflow function is about to make. See `runtime.driver.perform()`."""
+
+    title: str
+    begin: Callable[[], DurableCall]
+    arguments: tuple[object, ...]
+    is_awaited: bool
+    instead: str
 
 
 class Raised(NamedTuple):
@@ -92,6 +114,10 @@ def at_once(result: Any) -> Operation:
     """Return an `Operation` that returns `result`, or calls it, without waiting."""
     return result() if callable(result) else result
     yield
+
+
+class ReplayNeeded(ControlFlow):
+    """Raised when the stored history has been changed, so that the function has to begin with a new copy."""
 
 
 class EndOfHistory(ControlFlow):

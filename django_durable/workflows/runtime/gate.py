@@ -11,9 +11,9 @@ from datetime import UTC, datetime
 
 from django_durable.core.run import END_OF_PAUSE, Wait
 from django_durable.exceptions import Suspended
-from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.replay.records import Operation
 from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.state.stop import CHECK_INTERVAL
 
 
 def pass_gate(context: WorkflowContext, is_queue_paused: Callable[[], bool] = lambda: False) -> Operation:

@@ -10,14 +10,15 @@ from types import FrameType
 from typing import Any
 
 from django_durable.core import compat
-from django_durable.workflows.replay.branches import list_awaits
 from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.runtime.own_code import is_own_code
 
 UNKNOWN_LINE = "by an async call"
+# The modules in which a task awaits a durable call
+DRIVERS = {"django_durable.workflows.runtime.driver", "django_durable.workflows.concurrency.driver"}
 MAX_WAIT_FOR_LOOP = 0.5  # seconds
 
-# The asyncio task of isolated code, whose process doesn't track the others.
+# The asyncio task of a Django task or of isolated code. Only an async workflow tracks the others.
 main_task: ContextVar[asyncio.Task[Any] | None] = ContextVar("durable_main_task", default=None)
 
 
@@ -49,3 +50,13 @@ def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
             break
         time.sleep(0.001)
     return find_project_line(frame for _, frame in reversed(list_awaits(task)))
+
+
+def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:
+    """Return the coroutines that a task is suspended in, outermost first. Stop at a durable call."""
+    awaits = []
+    for coroutine, frame in compat.walk_awaits(task):
+        awaits.append((coroutine, frame))
+        if compat.get_module_name(frame) in DRIVERS:
+            break
+    return awaits

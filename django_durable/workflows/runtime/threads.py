@@ -6,10 +6,11 @@ the work could overlap with the run's undo, its failure handler, or the next run
 
 import asyncio
 import logging
+import sys
 from collections import deque
 from collections.abc import Callable, Collection, Coroutine
 from concurrent.futures import Future
-from contextlib import suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from contextvars import copy_context
 from functools import partial
 from typing import Any
@@ -24,9 +25,7 @@ from django_durable.exceptions import ControlFlow, GivenUp
 from django_durable.payloads.lazy_instances import unsealed
 from django_durable.runs.writes import Receipt
 from django_durable.workflows.instances.loading import fetch_eagerly
-from django_durable.workflows.replay.branches import shield_from_anyio
 from django_durable.workflows.replay.records import EndOfHistory
-from django_durable.workflows.replay.result_order import OnCancel
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
 
 REPORT_AFTER = 5.0  # seconds after which the wait for an abandoned call is logged
@@ -35,7 +34,22 @@ STILL_ON_THREAD = (
     "sync_to_async(). It can't end or be suspended until that call returns, so give the call a timeout."
 )
 
+OnCancel = Callable[[asyncio.CancelledError], None]
+
 logger = logging.getLogger("django_durable.bodies")
+
+
+class Cancellation:
+    """Remembers that the task which awaits a durable call was cancelled while the call couldn't stop."""
+
+    error: asyncio.CancelledError | None = None
+
+    def note(self, error: asyncio.CancelledError) -> None:
+        self.error = error
+
+    def check(self) -> None:
+        if self.error is not None:
+            raise self.error
 
 
 def track_call[R](call: Future[R]) -> Future[R]:
@@ -210,3 +224,13 @@ async def _wait_for_future(future: Future[Any]) -> None:
     done = loop.create_future()
     future.add_done_callback(lambda _: resolver.resolve(done))
     await wait_uncancellable([done])
+
+
+def shield_from_anyio() -> AbstractContextManager[object]:
+    """Return a context manager in which anyio doesn't cancel the current task.
+
+    anyio cancels a task again in every iteration of the event loop, until the task has left the cancelled
+    scope. A task that has to keep waiting would therefore keep the loop busy.
+    """
+    cancel_scope = getattr(sys.modules.get("anyio"), "CancelScope", None)
+    return nullcontext() if cancel_scope is None else cancel_scope(shield=True)

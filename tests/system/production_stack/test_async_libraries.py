@@ -153,7 +153,7 @@ from contextlib import asynccontextmanager
 
 from aiolimiter import AsyncLimiter
 
-from django_durable.workflows.runtime import lock_waits
+from django_durable.workflows.concurrency import lock_waits
 
 class Turnstile:
     async def __aenter__(self):
@@ -305,7 +305,7 @@ class TestLocks:
 
     def test_replays_that_hold_each_others_locks_do_not_deadlock(self, deploy, check):
         deploy("""
-            from django_durable.workflows.replay import result_order
+            from django_durable.workflows.concurrency import result_order
 
             result_order.LONGEST_LOCK_WAIT = 3600
             locks = [asyncio.Lock(), asyncio.Lock()]

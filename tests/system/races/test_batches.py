@@ -28,7 +28,8 @@ from django_durable.database import statements
 from django_durable.models import Event, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker.services.loop import WorkerLoop
-from django_durable.workflows.runner import Execution, Runner
+from django_durable.workflows.execution import Execution
+from django_durable.workflows.runner import Runner
 from django_durable.workflows.state.host import Host
 from tests.support.race import GLANCE, LONGEST
 from tests.support.row_locks import lock

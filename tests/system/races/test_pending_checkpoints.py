@@ -17,7 +17,8 @@ from django_durable.models import Event, StepOutput, WorkflowStatus
 from django_durable.payloads.lazy_instances import unsealed
 from django_durable.payloads.serializer import decode_error
 from django_durable.worker.services.base import ServiceThread
-from django_durable.workflows.runner import Execution, Runner
+from django_durable.workflows.execution import Execution
+from django_durable.workflows.runner import Runner
 from django_durable.workflows.state.host import Host
 from tests.factories import ExecutorFactory
 from tests.support.faults import fault

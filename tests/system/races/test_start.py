@@ -233,7 +233,7 @@ def test_start_logs_an_internal_crash_and_leaves_the_run_to_a_worker(caplog, mon
     def returns():
         return 1
 
-    monkeypatch.setattr(Runner, "execute", lambda *_: sys.exit("broken"))
+    monkeypatch.setattr(Runner, "execute_here", lambda *_: sys.exit("broken"))
     run = returns.start()
     wait_for_started_runs()
     (told,) = [record for record in caplog.records if record.name == "django_durable.start"]

@@ -16,7 +16,8 @@ from django_durable.schedules import firing
 from django_durable.tasks.execution import TaskDeclaration
 from django_durable.worker.pool import admission
 from django_durable.worker.services import maintenance
-from django_durable.workflows import faults, outcome, undo
+from django_durable.workflows import deferrals, faults, outcome, undo
+from django_durable.workflows.bodies.workflow import WorkflowBody
 from django_durable.workflows.calls import events, task_effects
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.steps import batches, call, limits
@@ -250,7 +251,7 @@ MUTANTS = {
     "never-quarantined": Mutant(
         both(
             in_sql("update_runs_of_crashed", "w.claims > %(max_claims)s", "false"),
-            in_source(Runner._begin, "if run.crashes and", "if False and"),
+            in_source(Runner._admit, "if run.crashes and", "if False and"),
         ),
         "still executes after",
         ("quarantine",),
@@ -277,10 +278,12 @@ MUTANTS = {
         in_python(faults, "has_undos", lambda *_: False), "undone because of a deploy", ("deploy",)
     ),
     "broken-replay-starts-undo": Mutant(
-        in_python(outcome, "find_mismatch", lambda *_, **__: None), "undone because of a deploy", ("deploy",)
+        in_python(WorkflowBody, "find_mismatch", lambda *_, **__: None),
+        "undone because of a deploy",
+        ("deploy",),
     ),
     "no-retry-after-rollback": Mutant(
-        in_python(outcome, "SHORTEST_DEFERRAL", outcome.LONGEST_DEFERRAL),
+        in_python(deferrals, "SHORTEST_DEFERRAL", deferrals.LONGEST_DEFERRAL),
         "nothing has moved.*DELAYED",
         ("deploy",),
     ),

@@ -9,7 +9,7 @@ from django.db.models import Model
 from django_durable import Status, step
 from django_durable.exceptions import NeedsStep, UnsavedChanges
 from django_durable.testing import advance
-from django_durable.workflows.instances import lenient
+from django_durable.workflows.earlier import instances as lenient
 from tests.testapp.models import Account, Owner
 from tests.workflows.instances.steps import (
     RETRIED,

@@ -24,7 +24,7 @@ from django_durable import (
 from django_durable.exceptions import UnorderedTask
 from django_durable.models import Message, StepOutput
 from django_durable.testing import freeze, shift
-from django_durable.workflows.replay.legacy import FIRST, SCATTERED, WIDTH, get_old_number
+from django_durable.workflows.earlier.numbering import FIRST, SCATTERED, WIDTH, get_old_number
 from django_durable.workflows.replay.numbering import LAST
 from tests.support.worker_jobs import end_delays
 

@@ -9,7 +9,7 @@ import pytest
 from django_durable import Status, apatch, arecv, control, send, step, workflow
 from django_durable.core.record_names import GIVEN_UP
 from django_durable.models import Message, StepOutput
-from django_durable.workflows.runtime import cancellations
+from django_durable.workflows.concurrency import cancellations
 from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.support.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all
 from tests.testapp.models import Ledger

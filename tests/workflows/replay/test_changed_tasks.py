@@ -20,7 +20,7 @@ def _nothing_was_called():
 
 @pytest.fixture(autouse=True)
 def _stalls_are_short(monkeypatch):
-    monkeypatch.setattr("django_durable.workflows.replay.fit.STALL_POLLS", 10)
+    monkeypatch.setattr("django_durable.workflows.concurrency.fit.STALL_POLLS", 10)
 
 
 @step

@@ -79,7 +79,7 @@ def test_tasks_acquire_an_asyncio_lock_in_the_same_order_when_replayed_after_a_s
 
 
 def test_a_test_neither_waits_nor_wakes_for_a_lock_of_the_run_itself(monkeypatch):
-    monkeypatch.setattr("django_durable.workflows.runtime.lock_waits.LOCK_WAIT", 3600)
+    monkeypatch.setattr("django_durable.workflows.concurrency.lock_waits.LOCK_WAIT", 3600)
 
     @workflow
     async def ask_in_turn():

@@ -130,7 +130,7 @@ def test_a_result_that_is_slow_to_load_keeps_its_original_order_on_replay(die_on
         time.sleep(0.05)
         return replayed(recorded)
 
-    monkeypatch.setattr("django_durable.workflows.replay.result_order.SKIP_AFTER", 0.001)
+    monkeypatch.setattr("django_durable.workflows.concurrency.result_order.SKIP_AFTER", 0.001)
     monkeypatch.setattr("django_durable.workflows.steps.call.is_light", lambda row: row.step != 1)
     monkeypatch.setattr("django_durable.workflows.steps.call.replayed", load_slowly)
 
@@ -293,7 +293,7 @@ def test_a_replay_keeps_the_order_of_an_asyncio_timeout_and_a_later_step_result(
 
 
 def test_a_run_fails_instead_of_hanging_if_its_replay_skips_a_recorded_call(die_once, monkeypatch):
-    monkeypatch.setattr("django_durable.workflows.replay.result_order.SKIP_AFTER", 0.001)
+    monkeypatch.setattr("django_durable.workflows.concurrency.result_order.SKIP_AFTER", 0.001)
     branches = [[1, 0], [0]]
 
     @workflow

@@ -18,13 +18,13 @@ from asgiref.sync import async_to_sync
 from django_durable.core import compat
 from django_durable.core.log_handlers import print_failure
 from django_durable.core.own_threads import OwnThread
-from django_durable.workflows.replay.branches import OrderedFuture
+from django_durable.workflows.concurrency.branches import OrderedFuture
+from django_durable.workflows.concurrency.state import function_here
+from django_durable.workflows.concurrency.tasks import CountingTaskFactory, Work, create_task
+from django_durable.workflows.concurrency.timers import describe_site
 from django_durable.workflows.replay.numbering import scope_here
-from django_durable.workflows.replay.timers import describe_site
 from django_durable.workflows.runtime import guards
-from django_durable.workflows.runtime.context import function_here
 from django_durable.workflows.runtime.own_code import is_own_code
-from django_durable.workflows.runtime.tasks import CountingTaskFactory, Work, create_task
 from django_durable.workflows.runtime.threads import TrackedThreads, wait_uncancellable
 
 LONGEST_TIMER = 100 * 365 * 24 * 3600  # seconds; a longer timer stands for "never", and has no date to store
@@ -103,28 +103,45 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
         return run.deliveries.timers.start(scope, site, when, partial(callback, *args), context)
 
     def create_future(self) -> asyncio.Future[Any]:
-        scope = None if function_here.get() is None else scope_here.get()
-        if scope is None:
+        run, scope = function_here.get(), scope_here.get()
+        if run is None or scope is None:
             return super().create_future()
         if compat.is_called_by_wrap_future():
-            guards.warn_about_thread()
+            guards.warn_about_thread(run)
         return OrderedFuture(scope.branch.name_next("future"), loop=self)
 
     def add_reader(self, *args: Any) -> None:  # type: ignore[override]
-        guards.warn_about_input()
+        _warn_about_input()
         super().add_reader(*args)
 
     async def sock_connect(self, sock: Any, address: Any) -> None:
-        guards.warn_about_input()
+        _warn_about_input()
         await super().sock_connect(sock, address)
 
     async def subprocess_exec(self, *args: Any, **options: Any) -> Any:
-        guards.warn_about_input()
+        _warn_about_input()
         return await super().subprocess_exec(*args, **options)
 
     async def subprocess_shell(self, *args: Any, **options: Any) -> Any:
-        guards.warn_about_input()
+        _warn_about_input()
         return await super().subprocess_shell(*args, **options)
+
+
+def _warn_about_input() -> None:
+    if (run := function_here.get()) is not None:
+        guards.warn_about_input(run)
+
+
+async def await_on_other_loop[R](function: Callable[[], Coroutine[Any, Any, R]]) -> R:
+    """Await a run's execution on the event loop of an async test, which has no task factory of ours."""
+    loop = asyncio.get_running_loop()
+    before = loop.get_task_factory()
+    if not isinstance(before, CountingTaskFactory):
+        loop.set_task_factory(CountingTaskFactory(before or create_task))
+    try:
+        return await function()
+    finally:
+        loop.set_task_factory(before)
 
 
 def call_on_new_loop[R](function: Callable[[], Coroutine[Any, Any, R]]) -> R:

@@ -31,15 +31,21 @@ from typing import Any
 from django_durable.core.record_names import BATCH_POSITION, ENQUEUE, SLEEP, TIMERS
 from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.runs.marks import is_before_callbacks
-from django_durable.workflows.replay.branches import Branches, shield_from_anyio
+from django_durable.workflows.concurrency.branches import Branches
+from django_durable.workflows.concurrency.commit_order import CommitOrder
+from django_durable.workflows.concurrency.journal import AsyncJournal
+from django_durable.workflows.concurrency.kept_calls import KeptCalls
+from django_durable.workflows.concurrency.locks import (
+    LockWait,
+    list_lock_waits,
+    may_hold_a_lock,
+    select_shared,
+)
+from django_durable.workflows.concurrency.timers import SKIP_AFTER, Timers
+from django_durable.workflows.concurrency.wake_order import WakeOrder
 from django_durable.workflows.replay.failures import Failures
-from django_durable.workflows.replay.kept_calls import KeptCalls, get_record_key
-from django_durable.workflows.replay.locks import LockWait, list_lock_waits, may_hold_a_lock, select_shared
-from django_durable.workflows.replay.numbering import Numbering, current_task
-from django_durable.workflows.replay.timers import SKIP_AFTER, Timers
-from django_durable.workflows.replay.wake_order import WakeOrder
-from django_durable.workflows.state.commit_order import CommitOrder
-from django_durable.workflows.state.journal import Journal
+from django_durable.workflows.replay.numbering import Numbering, current_task, get_record_key
+from django_durable.workflows.runtime.threads import OnCancel, shield_from_anyio
 
 # After this many loop iterations, a workflow function counts as idle even if it is still busy. It may be
 # waiting for the next result in a loop around asyncio.sleep(0).
@@ -53,7 +59,6 @@ AT_ONCE = -1  # a result of a workflow with only one task
 UNRECORDED = 1 << 62  # a result of this execution
 LEAVING = UNRECORDED + 1  # a wait that may suspend the run once all results are delivered
 
-OnCancel = Callable[[asyncio.CancelledError], None]
 
 OUT_OF_ORDER = (
     "The replay of run %s %s can't get a lock that its workflow function has acquired before. Its asyncio "
@@ -100,7 +105,12 @@ class ResultOrder:
     """Delivers results and timers to an async workflow in their recorded order. Use it only on the loop."""
 
     def __init__(
-        self, journal: Journal, numbering: Numbering, branches: Branches, failures: Failures, kept: KeptCalls
+        self,
+        journal: AsyncJournal,
+        numbering: Numbering,
+        branches: Branches,
+        failures: Failures,
+        kept: KeptCalls,
     ) -> None:
         ended = sorted(filter(_has_ended, journal.history.values()), key=_get_time)
         self._indexes = {row.step: index for index, row in enumerate(ended)}
@@ -199,7 +209,7 @@ class ResultOrder:
         if not self._numbering.is_concurrent:
             yield
             return
-        self._journal.commit_order = self.commits
+        self._journal.order_commits(self.commits)
         self.commits.begin_call(current_task(), numbers)
         try:
             yield
@@ -258,9 +268,9 @@ class ResultOrder:
         return time.monotonic() - self.timers.last_result_at < LONGEST_LOCK_WAIT
 
     def _list_shared_locks(self) -> list[LockWait]:
-        if self._is_closed or self._journal.stop.is_ending or self._journal.host.is_dry_run:
+        if self._is_closed or self._journal.stop.is_ending:
             return []
-        return select_shared(list_lock_waits(self._branches), in_worker=self._journal.host.in_worker)
+        return select_shared(list_lock_waits(self._branches), self._journal.host)
 
     def call_when_idle(self, callback: Callable[[], None], iterations: int = 0) -> None:
         """Call `callback` after a loop iteration in which the workflow function has scheduled nothing."""
@@ -390,7 +400,7 @@ def _has_ended(row: StoredCheckpoint) -> bool:
     A sleep is recorded at its start, and an atomic step before its `on_commit()` callbacks. If the workflow
     has several tasks, their records are updated at their ends.
     """
-    if row.step < 0 or row.name in TIMERS or row.name.startswith(BATCH_POSITION):
+    if row.name in TIMERS or row.name.startswith(BATCH_POSITION):
         return False
     if row.name == SLEEP:
         return row.completed_at >= float(row.output or 0) - NEAR

@@ -6,9 +6,8 @@ a new task, and its history only says which workflows and messages it must not r
 
 import json
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from functools import cached_property
-from typing import Any
 
 from django_durable.core.headers import RESTARTS_HEADER
 from django_durable.core.record_names import (
@@ -32,8 +31,9 @@ from django_durable.runs.fingerprints import (
     iter_secrets,
     rehash_with_secret,
 )
+from django_durable.runs.history import History
+from django_durable.runs.marks import read_marks
 from django_durable.workflows.replay.records import replayed
-from django_durable.workflows.state.journal import Journal
 
 # The calls that a new task may make too, apart from those whose marks have `calls`, such as a send.
 PLAIN_CALLS = {
@@ -43,20 +43,15 @@ PLAIN_CALLS = {
 }
 
 
-def needs_replay(run: Run, history: Mapping[int, StoredCheckpoint]) -> bool:
+def needs_replay(run: Run, history: History) -> bool:
     """Return whether this task has begun a step or a wait under an earlier release."""
-    return run.is_lenient and (run.was_woken or not all(map(_is_plain, history.values())))
+    return run.is_lenient and (run.was_woken or not all(map(_is_plain, history.iter_records())))
 
 
 def _is_plain(row: StoredCheckpoint) -> bool:
-    marks = _read_marks(row)
+    marks = read_marks(row)
     has_waited = marks.get("is_fixed") or "suspended_seq" in marks
     return not has_waited and (row.name in PLAIN_CALLS or "calls" in marks)
-
-
-def _read_marks(row: StoredCheckpoint) -> dict[str, Any]:
-    marks: dict[str, Any] = json.loads(row.marks or "{}")
-    return marks
 
 
 def _iter_hashes(name: str, call: str) -> Iterator[str]:
@@ -72,11 +67,11 @@ def _iter_hashes(name: str, call: str) -> Iterator[str]:
 class EarlierCalls:
     """The workflows that a task has enqueued under an earlier release, and the messages that it has sent."""
 
-    def __init__(self, journal: Journal) -> None:
-        self._using = journal.host.writer.using
-        self._rows = [row for _, row in sorted(journal.history.items()) if row.error is None]
+    def __init__(self, history: History, using: str) -> None:
+        self._using = using
+        self._rows = [row for _, row in sorted(history.items()) if row.error is None]
         # A retry that made other calls has moved the records of earlier attempts into a single one.
-        row = journal.earlier_calls
+        row = history.earlier_calls
         output = row and (row if row.later is None else row.later()).output
         self._set_aside = json.loads(output or '{"calls": [], "runs": {}}')
         self._seen: Counter[str] = Counter()
@@ -109,7 +104,7 @@ class EarlierCalls:
 
     @cached_property
     def _effects(self) -> set[str]:
-        recorded = {each for row in self._rows for each in _read_marks(row).get("calls", ())}
+        recorded = {each for row in self._rows for each in read_marks(row).get("calls", ())}
         return recorded.union(*(call[0] for call in self._set_aside["calls"]))
 
     @cached_property
@@ -119,7 +114,7 @@ class EarlierCalls:
         seen: Counter[str] = Counter()
         for row in self._rows:
             if row.name in ENQUEUES:
-                marks = _read_marks(row)
+                marks = read_marks(row)
                 ids = [row.child] if row.child else replayed(row)
                 keys = marks.get("keys") or [self._count(each, seen) for each in self._hash_runs(ids)]
                 runs |= marks.get("earlier", {}) | dict(zip(keys, ids, strict=False))

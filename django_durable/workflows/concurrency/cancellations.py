@@ -18,14 +18,14 @@ from django_durable.core.run import Awaited
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.writes import Change
+from django_durable.workflows.concurrency.result_order import UNRECORDED
+from django_durable.workflows.concurrency.state import AsyncState
+from django_durable.workflows.concurrency.tasks import MARGIN, WorkflowTask
 from django_durable.workflows.replay.failures import Kind
 from django_durable.workflows.replay.fit import build_mismatch
 from django_durable.workflows.replay.records import Raised
-from django_durable.workflows.replay.result_order import UNRECORDED
-from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.lines import find_current_line
-from django_durable.workflows.runtime.tasks import MARGIN, WorkflowTask
-from django_durable.workflows.runtime.threads import await_uncancellable
+from django_durable.workflows.runtime.threads import Cancellation, await_uncancellable
 
 
 class AsyncCall(NamedTuple):
@@ -42,26 +42,13 @@ class AsyncCall(NamedTuple):
         return self.numbers[0]
 
 
-class Cancellation:
-    """Remembers that the task which awaits a durable call was cancelled while the call couldn't stop."""
-
-    error: asyncio.CancelledError | None = None
-
-    def note(self, error: asyncio.CancelledError) -> None:
-        self.error = error
-
-    def check(self) -> None:
-        if self.error is not None:
-            raise self.error
-
-
 class CallCancellation(Cancellation):
     """Tracks the cancellation of one durable call of an async workflow."""
 
     has_result = False  # whether the call's result stands, even if the task is cancelled
     _result: object = None
 
-    def __init__(self, context: WorkflowContext, call: AsyncCall) -> None:
+    def __init__(self, context: AsyncState, call: AsyncCall) -> None:
         task = asyncio.current_task()
         assert task is not None, "a call is awaited"
         self._context = context
@@ -141,7 +128,7 @@ class CallCancellation(Cancellation):
             await deliveries.wait_for_turn(call.number, call.order, self.note_unless_ending)
             return
         is_complete = await deliveries.wait_for_replay(self.note_unless_ending)
-        if is_complete and not (context.stop.is_ending or context.is_dry_run):
+        if is_complete and not context.stop.is_ending:
             with context.deliveries.executing(call.numbers):
                 await await_uncancellable(context.journal.commit_from_loop(self._build_record()), self.note)
                 await deliveries.wait_for_turn(call.number, UNRECORDED, self.note_unless_ending)

@@ -5,10 +5,12 @@ have a task for each `asyncio.wait_for()`.
 """
 
 import hashlib
-from collections.abc import Mapping
 
 from django_durable.core import compat
+from django_durable.core.headers import TASKLESS_HEADER
+from django_durable.core.run import Run
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+from django_durable.runs.history import History
 from django_durable.workflows.replay.numbering import LAST, Branch, Numbering, TaskScope
 
 FIRST = 1_000_000  # the lowest number that `OldNumbers` gives to calls in tasks
@@ -44,19 +46,23 @@ class OldNumbers:
 class CompatibleNumbering(Numbering):
     """A `Numbering` that also finds calls under `OldNumbers`, and in a task of `wait_for()`."""
 
-    def __init__(self, workflow_id: str, history: Mapping[int, StoredCheckpoint], is_taskless: bool) -> None:
-        super().__init__(workflow_id, history)
+    def __init__(self, run: Run, history: History) -> None:
+        super().__init__(run, history)
         # Whether the run is known to record no tasks for wait_for(). Otherwise its history is the only clue,
         # and a function that starts tasks of itself looks just like one that wait_for() has started.
-        self.is_taskless = is_taskless
+        self.is_taskless = TASKLESS_HEADER in run.headers
         self._has_resumed_task = False
         self._has_keys = self.has_branches
         if self.highest_recorded >= FIRST:
             self._numbers = OldNumbers()
-            self.highest_recorded = max((abs(step) for step in history if abs(step) < FIRST), default=0)
+            self.highest_recorded = max(
+                (row.step for row in history.iter_records() if row.step < FIRST), default=0
+            )
+
+    def find_owner(self, row: StoredCheckpoint) -> Branch | None:
+        return None if row.step >= FIRST else super().find_owner(row)
 
     def check_becomes_taskless(self, starter: TaskScope) -> bool:
-        """Return whether the task that `starter` has just started makes the run `is_taskless` from now on."""
         if self.is_taskless or self._has_resumed_task or self._recorded.find_next_task(starter.branch):
             return False
         self.is_taskless = bool(compat.find_taskless_wait_fors())

@@ -18,33 +18,30 @@ from django_durable.core import compat
 from django_durable.core.headers import TASKLESS_HEADER
 from django_durable.core.run import Wait
 from django_durable.database import tenants
-from django_durable.exceptions import DeadlinePassed, GivenUp, Superseded, Suspended, WorkerStopping
+from django_durable.exceptions import Suspended
 from django_durable.runs.writes import Change
-from django_durable.workflows.replay.branches import CHECK_INTERVAL, THREAD_WAITS, Branches, NamedHash
+from django_durable.workflows.calls.suspension import LINGER
+from django_durable.workflows.concurrency import lock_waits
+from django_durable.workflows.concurrency.branches import THREAD_WAITS, Branches, NamedHash
+from django_durable.workflows.concurrency.locks import list_lock_waits, select_shared
+from django_durable.workflows.concurrency.state import AsyncState, function_here
 from django_durable.workflows.replay.failures import Kind
-from django_durable.workflows.replay.locks import list_lock_waits, select_shared
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
-from django_durable.workflows.runtime import gate, guards, lock_waits, refusals
-from django_durable.workflows.runtime.context import (
-    WorkflowContext,
-    current_workflow,
-    function_here,
-    step_here,
-)
+from django_durable.workflows.runtime import gate, guards, refusals
+from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, step_here
 from django_durable.workflows.runtime.lines import find_project_line
+from django_durable.workflows.state.stop import CHECK_INTERVAL
 
 Work = Coroutine[Any, Any, Any]
 
-ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended, WorkerStopping)
 MARGIN = 5.0  # extra seconds that a replay waits for a cancellation, beyond the recorded time
 POLL_DURATION = 0.002  # seconds that one poll of a waiting branch takes
-LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run
 
 
 class tasks_as_branches:
     """A context manager that gives each asyncio task of a workflow its own sequence of durable calls."""
 
-    def __init__(self, context: WorkflowContext) -> None:
+    def __init__(self, context: AsyncState) -> None:
         task = asyncio.current_task()
         assert task is not None, "a body is awaited"
         self._context = context
@@ -52,22 +49,16 @@ class tasks_as_branches:
         self._scope = TaskScope(context.numbering, context.numbering.body, runs_in=task)
         self._loop = asyncio.get_running_loop()
         self._thread = threading.get_ident()
-        self._before = self._loop.get_task_factory()
         self._timer: asyncio.TimerHandle | None = None
         self._cancellations = 0  # how often this class has cancelled the function's task
 
     def __enter__(self) -> None:
-        ignore_control_flow(self._loop)
         self._token = scope_here.set(self._scope)
         self._context.branches.main[self._task] = self._scope
         self._context.branches.cancel_task = self._cancel
         self._context.branches.check_end = self._check_end
-        if self._context.branches.is_on_other_loop and not isinstance(self._before, CountingTaskFactory):
-            self._loop.set_task_factory(CountingTaskFactory(self._before or create_task))
 
     def __exit__(self, *_: object) -> None:
-        if self._context.branches.is_on_other_loop:
-            self._loop.set_task_factory(self._before)
         scope_here.reset(self._token)
         self._context.branches.main.clear()
         self._context.branches.check_end = lambda: None
@@ -181,7 +172,7 @@ class CountingTaskFactory:
         scope = scope_here.get()
         run = current_workflow()
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
-        if scope is None or run is None:
+        if scope is None or not isinstance(run, AsyncState):
             return self._factory(loop, work, **options)
         run.branches.may_race = True
         guards.warn_about_retry_limit(run)  # The task's own stack won't show the retry loop.
@@ -191,8 +182,7 @@ class CountingTaskFactory:
         run.failures.link(Kind.START, starter, own)
         own.may_clean_up = starter is not None and starter.may_clean_up
         own.closes_generator = compat.is_closing_generator(work)
-        may_write = run.is_async and not (run.is_dry_run or run.stop.is_ending)
-        if may_write and run.numbering.check_becomes_taskless(scope):
+        if not run.stop.is_ending and run.numbering.check_becomes_taskless(scope):
             headers = {"headers": json.dumps({TASKLESS_HEADER: True})}
             run.branches.start_background(
                 run.journal.commit_from_loop(Change(run.fence, "update_added_headers", headers))
@@ -217,35 +207,7 @@ class CountingTaskFactory:
         return task
 
 
-class IgnoreControlFlow:
-    """An event loop exception handler that ignores exceptions meant to stop a workflow, such as Suspended.
-
-    It passes all others to the loop's previous handler.
-    """
-
-    def __init__(self, before: Any) -> None:
-        self.before = before
-
-    def __call__(self, loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
-        error = context.get("exception")
-        is_group = isinstance(error, BaseExceptionGroup) and error.split(ENDS_THE_EXECUTION)[1] is None
-        if is_group or isinstance(error, ENDS_THE_EXECUTION):
-            return
-        if self.before is None:
-            loop.default_exception_handler(context)
-        else:
-            self.before(loop, context)
-
-
-def ignore_control_flow(loop: asyncio.AbstractEventLoop) -> None:
-    before = loop.get_exception_handler()
-    if not isinstance(before, IgnoreControlFlow):
-        # The handler stays for good. asyncio logs "never retrieved" when a task is garbage collected, which
-        # is often after the execution has ended.
-        loop.set_exception_handler(IgnoreControlFlow(before))
-
-
-async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
+async def suspend_or_linger(context: AsyncState, wait: Wait) -> None:
     """Mark one durable call of an async workflow as waiting, and raise Suspended if all the others are too.
 
     If other calls are still working, sleep briefly and return, so that the caller can check whether `wait` is
@@ -285,12 +247,12 @@ def watch_cleanup(branches: Branches) -> None:
         loop.call_later(MARGIN, check, context=Context())
 
 
-def suspend_soon(context: WorkflowContext) -> None:
+def suspend_soon(context: AsyncState) -> None:
     """Once the workflow function is idle, suspend the run if all its durable calls are waiting."""
     context.deliveries.call_when_idle(partial(_suspend_if_waiting, context))
 
 
-def _suspend_if_waiting(context: WorkflowContext) -> None:
+def _suspend_if_waiting(context: AsyncState) -> None:
     branches = context.branches
     is_waiting = branches.waits and len(branches.waits) == branches.running
     if not is_waiting or branches.left_for is not None or context.stop.has_returned:
@@ -302,12 +264,12 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
     if context.activity.thread_calls or branches.find_busy(THREAD_WAITS) or _has_timer_soon(context):
         return
     blocked = list_lock_waits(branches)
-    shared = select_shared(blocked, in_worker=context.host.in_worker)
+    shared = select_shared(blocked, context.host)
     if lock_waits.should_stay(context, shared):
         branches.stays_until = time.monotonic() + LINGER
         return
     are_private = all(wait.is_owned_by_run and wait.is_local for wait in blocked)
-    branches.has_lock_waits = context.host.in_worker and not are_private
+    branches.has_lock_waits = context.host.shares_loop and not are_private
     if context.history and not shared:  # Otherwise, the replay may have yet to reach some of its tasks.
         context.fit.check_branches()
     refusals.check_awaited(context, has_ended=False)
@@ -318,7 +280,7 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
         waits = [*waits, gate.build_wait(context, awaited)] if timers.pending else waits
     else:
         timers.note_suspension()
-        guards.warn_about_limiters(context, shared)
+        lock_waits.warn_about_limiters(context, shared)
     if context.branches.is_on_other_loop:
         found = compat.list_timer_contexts(asyncio.get_running_loop())
         branches.has_other_timers = found is None or any(each.get(function_here) is context for each in found)
@@ -331,12 +293,12 @@ def _suspend_if_waiting(context: WorkflowContext) -> None:
     branches.check_end()
 
 
-def _has_timer_soon(context: WorkflowContext) -> bool:
+def _has_timer_soon(context: AsyncState) -> bool:
     """Return whether an asyncio timer is due so soon that the run should wait for it in the worker."""
     timers = context.deliveries.timers
     if timers.has_turn:
         return True
-    if not timers.pending or context.is_dry_run or context.get_gate_wait():
+    if not (timers.pending and context.may_stay()):
         return False
     # Count from the last result, so that a loop of short timers can't keep a waiting run in its slot.
     seconds = timers.count_seconds_left()

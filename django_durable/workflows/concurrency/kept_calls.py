@@ -7,45 +7,11 @@ first difference, its remaining records are discarded.
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
-from typing import NamedTuple
+from collections.abc import Iterable, Mapping
 
-from django_durable.payloads.supported_types import holds_frozendict
 from django_durable.runs.checkpoints import StoredCheckpoint
-from django_durable.runs.fingerprints import LENGTH, dump_call, hash_text, iter_secrets, normalize_call
-from django_durable.workflows.replay.numbering import get_branch_name
-
-
-class CallSummary(NamedTuple):
-    """Identifies a durable call of any kind, such as a step or an enqueue."""
-
-    title: str
-    checksum: str | None = None  # None if its arguments can't be compared
-    has_frozendict: bool = False  # Releases before 0.13.0 couldn't compare such arguments.
-
-    @classmethod
-    def of(cls, title: str, arguments: tuple[object, ...]) -> CallSummary:
-        try:
-            text = dump_call((arguments, {}))
-        except Exception:  # A step may take anything, including values whose codec fails or needs a query.
-            return cls(title)
-        return cls(title, hash_text(normalize_call(text), None), holds_frozendict(text))
-
-    def iter_hashes(self, key: str) -> Iterator[str]:
-        """Yield the hash to store for this call, and then those that it had under earlier settings."""
-        for secret in iter_secrets():
-            yield hash_text(f"{key} {self.title} {self.checksum}", secret)[:LENGTH]
-        if self.has_frozendict:
-            yield from CallSummary(self.title).iter_hashes(key)
-
-
-def get_call_key(number: int) -> str:
-    """Return the key of a step number. Unlike `number.key`, this also exists before any task has called."""
-    return getattr(number, "key", None) or f":{number}"
-
-
-def get_record_key(row: StoredCheckpoint) -> str:
-    return row.key or f":{row.step}"
+from django_durable.workflows.replay.call_summary import CallSummary
+from django_durable.workflows.replay.numbering import get_branch_name, get_record_key
 
 
 class KeptCalls:

@@ -11,7 +11,9 @@ from types import FrameType
 from typing import Any
 
 from django_durable.core import compat
-from django_durable.workflows.replay.branches import DRIVER, Branches, awaits_plain_future, list_awaits
+from django_durable.workflows.concurrency.branches import Branches, awaits_plain_future
+from django_durable.workflows.runtime.lines import DRIVERS, list_awaits
+from django_durable.workflows.state.host import Host
 
 ACQUIRING = {"__aenter__", "acquire", "acquire_on_behalf_of"}
 STANDARD_MODULES = ("asyncio.", "anyio.")  # Only a task can release their locks.
@@ -65,10 +67,10 @@ def list_lock_waits(branches: Branches) -> list[LockWait]:
     return [wait for wait in waits if wait.has_timer or any(map(_is_acquiring, wait.frames))]
 
 
-def select_shared(waits: list[LockWait], *, in_worker: bool) -> list[LockWait]:
+def select_shared(waits: list[LockWait], host: Host) -> list[LockWait]:
     """Return the waits that may end although the run's other tasks do nothing."""
-    # Outside a worker, no other run executes on the same loop, so none can release a lock.
-    return [wait for wait in waits if wait.has_timer or (in_worker and not wait.is_own)]
+    # Only a run on the same event loop can release a lock.
+    return [wait for wait in waits if wait.has_timer or (host.shares_loop and not wait.is_own)]
 
 
 def may_hold_a_lock(branches: Branches, waits: list[LockWait]) -> bool:
@@ -89,7 +91,7 @@ def _find_wait(task: asyncio.Task[Any]) -> LockWait | None:
     frames = [frame for _, frame in reversed(list_awaits(task))]
     if not frames or not awaits_plain_future(task):
         return None
-    if compat.get_module_name(frames[0]) in (DRIVER, "asyncio.taskgroups"):
+    if compat.get_module_name(frames[0]) in (*DRIVERS, "asyncio.taskgroups"):
         return None
     calls = [frame for frame in frames if _is_acquiring(frame) or _is_custom_wait(frame)]
     if not calls:

@@ -1,31 +1,18 @@
-"""Tracks the asyncio tasks ("branches") of a workflow function, and what they are waiting for.
-
-A sync workflow can start tasks inside `asyncio.run()`. Only the order of their first calls is fixed, so a
-second call raises AsyncBodyNeeded if it could race with another task.
-"""
+"""Tracks the asyncio tasks ("branches") of an async workflow, and what they are waiting for."""
 
 import asyncio
-import sys
-from collections.abc import Callable, Container, Coroutine, Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from collections.abc import Callable, Container, Coroutine
 from contextvars import Context
 from dataclasses import dataclass, field
-from itertools import count
-from types import FrameType
 from typing import Any
 from zlib import crc32
 
 from django_durable.core import compat
 from django_durable.core.run import Wait
-from django_durable.exceptions import AsyncBodyNeeded
 from django_durable.workflows.replay.numbering import Branch, TaskScope
+from django_durable.workflows.runtime.lines import DRIVERS, list_awaits
 from django_durable.workflows.state.stop import Stop
 
-WHY = "several concurrent tasks make durable calls"
-INSTEAD = "make the workflow async, so that a replay can tell their calls apart"
-CHECK_INTERVAL = 0.1  # seconds between checks for a lost run while a sync body awaits a call
-
-DRIVER = "django_durable.workflows.runtime.driver"
 THREAD_WAITS = {"to_thread", "SyncToAsync.__call__"}
 # These waits can end without a durable call.
 OUTSIDE_WAITS = THREAD_WAITS | {"Lock.acquire", "Semaphore.acquire", "sleep"}
@@ -135,7 +122,7 @@ class Branches:
         for task, scope in self.get_unfinished().items():
             for _, frame in list_awaits(task)[-1:]:
                 takes_part = scope.has_called or task in self.main or task in waiting
-                if takes_part and compat.get_module_name(frame) != DRIVER:
+                if takes_part and compat.get_module_name(frame) not in DRIVERS:
                     bystanders.append(task)
         return bystanders
 
@@ -189,113 +176,10 @@ class Branches:
 
 def _is_wakeable(task: asyncio.Task[Any], *, has_timer: bool) -> bool:
     modules = [compat.get_module_name(frame) for _, frame in list_awaits(task)]
-    if not modules or modules[-1] == DRIVER:
+    if not modules or modules[-1] in DRIVERS:
         return False
     return has_timer or (awaits_plain_future(task) and modules[-1] not in TASK_WAITS)
 
 
 def awaits_plain_future(task: asyncio.Task[Any]) -> bool:
     return type(compat.get_awaited_future(task)) in (asyncio.Future, OrderedFuture)
-
-
-def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:
-    """Return the coroutines that a task is suspended in, outermost first. Stop at a durable call."""
-    awaits = []
-    for coroutine, frame in compat.walk_awaits(task):
-        awaits.append((coroutine, frame))
-        if compat.get_module_name(frame) == DRIVER:
-            break
-    return awaits
-
-
-def shield_from_anyio() -> AbstractContextManager[object]:
-    """Return a context manager in which anyio doesn't cancel the current task.
-
-    anyio cancels a task again in every iteration of the event loop, until the task has left the cancelled
-    scope. A task that has to keep waiting would therefore keep the loop busy.
-    """
-    cancel_scope = getattr(sys.modules.get("anyio"), "CancelScope", None)
-    return nullcontext() if cancel_scope is None else cancel_scope(shield=True)
-
-
-@contextmanager
-def cancelled_by(stop: Stop) -> Iterator[None]:
-    """Cancel the async block as soon as the workflow function must stop, and raise the reason."""
-    loop = asyncio.get_running_loop()
-    task = asyncio.current_task()
-    assert task is not None, "a call is awaited"
-    reason: BaseException | None = None
-    timer: asyncio.TimerHandle
-
-    def check() -> None:
-        nonlocal reason, timer
-        reason = stop.reason
-        if reason is None:
-            timer = loop.call_later(CHECK_INTERVAL, check)
-        else:
-            task.cancel()
-
-    timer = loop.call_later(CHECK_INTERVAL, check)
-    try:
-        yield
-    except asyncio.CancelledError:
-        if reason is None:
-            raise
-        task.uncancel()
-        raise reason from None
-    finally:
-        timer.cancel()
-
-
-@dataclass(slots=True)
-class Caller:
-    """Tracks when one asyncio task made its durable calls, and which tasks made calls at the same time."""
-
-    first: int
-    last: int
-    overlapping: set[asyncio.Task[object]] = field(default_factory=set)
-    is_calling: bool = False
-
-
-class SyncBodyTasks:
-    """Checks that the asyncio tasks of a sync workflow make their durable calls in a repeatable order."""
-
-    def __init__(self) -> None:
-        self._callers: dict[asyncio.Task[object], Caller] = {}
-        self._calls = count()
-        self.at_gate = 0  # how many of their calls may not begin their steps yet
-
-    def count_calling(self) -> int:
-        return sum(caller.is_calling for caller in self._callers.values())
-
-    @contextmanager
-    def calling(self) -> Iterator[None]:
-        """Mark the current asyncio task as making a durable call during the block.
-
-        Raise AsyncBodyNeeded if a replay might order this call and another task's call differently.
-        """
-        task = asyncio.current_task()
-        assert task is not None, "a call is awaited"
-        caller = self._admit(task)
-        caller.is_calling = True
-        try:
-            yield
-        finally:
-            caller.is_calling = False
-
-    def _admit(self, task: asyncio.Task[object]) -> Caller:
-        now = next(self._calls)
-        self._callers = {each: caller for each, caller in self._callers.items() if not each.done()}
-        caller = self._callers.get(task)
-        others = [(each, other) for each, other in self._callers.items() if each is not task]
-        if caller is None:
-            caller = Caller(now, now)
-            self._callers[task] = caller
-        elif any(each in caller.overlapping or other.last > caller.first for each, other in others):
-            raise AsyncBodyNeeded(WHY, INSTEAD)
-        caller.last = now
-        for each, other in others:
-            if other.is_calling:
-                other.overlapping.add(task)
-                caller.overlapping.add(each)
-        return caller

@@ -17,9 +17,9 @@ from django_durable.core.run import Awaited
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import text_array
-from django_durable.workflows.replay.branches import Branches
-from django_durable.workflows.replay.timers import Timers
-from django_durable.workflows.state.journal import Journal
+from django_durable.workflows.concurrency.branches import Branches
+from django_durable.workflows.concurrency.journal import AsyncJournal
+from django_durable.workflows.concurrency.timers import Timers
 
 Subject = tuple[str, str, str]  # "message", "event" or "result"; the id of a run; a topic or key
 
@@ -36,7 +36,7 @@ class WakeOrder:
     """Holds back the waits of a woken run for as long as an earlier timer has yet to fire, and vice versa."""
 
     def __init__(
-        self, journal: Journal, branches: Branches, timers: Timers, schedule: Callable[[], None]
+        self, journal: AsyncJournal, branches: Branches, timers: Timers, schedule: Callable[[], None]
     ) -> None:
         self._journal = journal
         self._branches = branches
@@ -47,7 +47,7 @@ class WakeOrder:
         self._times: dict[Subject, float] = {}  # infinite for what hasn't happened yet
         self._is_reading = False
         # Whether any timer or sleep may still turn out to be overdue.
-        self.is_active = bool(journal.history or journal.timer_records) and not journal.host.is_dry_run
+        self.is_active = bool(journal.history or journal.history.timers)
 
     async def hold(self, numbers: Sequence[int], awaited: Awaited) -> None:
         """Wait until it is this call's turn to look for what it awaits. Call `leave()` once it has."""

@@ -23,15 +23,17 @@ from typing import Any, NamedTuple
 from django_durable.core.record_names import ASYNCIO_TIMER
 from django_durable.database.statements import plain_array, text_array
 from django_durable.runs.checkpoints import StepNumber
+from django_durable.runs.history import get_side_number
 from django_durable.runs.writes import Change
-from django_durable.workflows.replay.branches import CHECK_INTERVAL, Branches
+from django_durable.workflows.concurrency.branches import Branches
+from django_durable.workflows.concurrency.journal import AsyncJournal
+from django_durable.workflows.concurrency.kept_calls import KeptCalls
 from django_durable.workflows.replay.failures import Failures, FlowEvent, Kind
-from django_durable.workflows.replay.kept_calls import KeptCalls
 from django_durable.workflows.replay.numbering import Numbering, TaskScope, current_task
-from django_durable.workflows.state.journal import Journal
+from django_durable.workflows.state.stop import CHECK_INTERVAL
 
-# The records of timers count down from this step number, far from those of failed attempts.
-FIRST_TIMER = -(1 << 29)
+# The records of timers count up from this number, far from those of calls.
+FIRST_TIMER = 1 << 29
 SKIP_AFTER = 0.1  # seconds for which a replay waits for a recorded call or timer that the code hasn't reached
 
 
@@ -113,9 +115,11 @@ class Timer(asyncio.TimerHandle):
 class Timers:
     """The timers of one execution of an async workflow. `schedule()` asks `ResultOrder` for a turn."""
 
+    expires_overdue = True  # whether a timer fires at once if its deadline has passed during a suspension
+
     def __init__(
         self,
-        journal: Journal,
+        journal: AsyncJournal,
         numbering: Numbering,
         branches: Branches,
         failures: Failures,
@@ -130,16 +134,16 @@ class Timers:
         self._schedule = schedule
         self._records = {
             row.key or "": TimerRecord(row.step, **json.loads(row.output or "{}"))
-            for row in journal.timer_records
+            for row in journal.history.timers
         }
         self._aliases = {record.alias: key for key, record in self._records.items()}
-        self._lowest_step = min((row.step for row in journal.timer_records), default=FIRST_TIMER + 1)
+        self._last_step = max((row.step for row in journal.history.timers), default=FIRST_TIMER - 1)
         fired = sorted((each.position, key) for key, each in self._records.items() if each.after is not None)
         self._count = fired[-1][0] + 1 if fired else 0
         self._following: dict[int | None, list[str]] = defaultdict(list)  # the keys that fired after a call
         # A kept timer fires in the order of its time, because the retry may have deleted the call before it.
         self._kept_times: dict[str, float] = {}
-        times = {row.key: row.completed_at for row in journal.timer_records}
+        times = {row.key: row.completed_at for row in journal.history.timers}
         for _, key in fired:
             if key in kept.hashes:
                 self._kept_times[key] = times[key]
@@ -188,7 +192,7 @@ class Timers:
         seconds_left = record.until - self._journal.estimate_time()
         # An overdue timer needs its alarm only if the replay stalls.
         timer.set_alarm(timer.loop.time() + seconds_left if seconds_left > 0 else when)
-        if seconds_left <= 0 and not self._journal.host.is_dry_run:
+        if seconds_left <= 0 and self.expires_overdue:
             self.overdue[key] = record.until
         if key in self._kept_times:
             heappush(self.kept, (self._kept_times[key], record.position, key))
@@ -214,7 +218,7 @@ class Timers:
         self._due.pop(timer.key, None)
         if timer.key in self._records:
             self._ended.add(timer.key)
-            number = StepNumber.with_key(-self._records[timer.key].step, timer.key)
+            number = StepNumber.with_key(self._records[timer.key].step, timer.key)
             kind = Kind.STOPPED_TIMER if timer.cancelled() else Kind.TIMER
             self._failures.add(FlowEvent(kind, timer.scope.get_task_scope(), (number,)))
 
@@ -227,11 +231,11 @@ class Timers:
                 self._next.append(key)
 
     def forget(self, key: str) -> int | None:
-        """Let a kept timer start over. Return its step number without the sign, if it has a record."""
+        """Let a kept timer start over. Return its step number, if it has a record."""
         self._kept_times.pop(key, None)
         self.overdue.pop(key, None)
         record = self._records.pop(key, None)
-        return None if record is None else -record.step
+        return None if record is None else record.step
 
     def follow(self, number: int) -> None:
         """Note that the workflow has received the result of this call, and line up the timers after it."""
@@ -271,10 +275,10 @@ class Timers:
             self._set_record(key, timer.alias, journal.estimate_time(), after=self._branches.last_result)
             keys.append(key)
         self._next.extend(keys)
-        if keys and not (journal.host.is_dry_run or journal.stop.is_ending):
+        if keys and not journal.stop.is_ending:
             # Outside a worker, the write may have to wait for the very step that the timer is to cancel.
             # It still comes before all later writes, because they use the same thread.
-            self._is_recording = journal.host.in_worker
+            self._is_recording = journal.host.writer.has_own_thread
             self._branches.start_background(self._commit(self._build_change(keys)))
         self._schedule()
 
@@ -341,8 +345,8 @@ class Timers:
         if key in self._records:
             step = self._records[key].step
         else:
-            self._lowest_step -= 1
-            step = self._lowest_step
+            self._last_step += 1
+            step = self._last_step
         call = max(self._numbering.highest, 1)
         self._records[key] = TimerRecord(step, alias, until, call, after, self._count)
         self._count += after is not None
@@ -352,7 +356,7 @@ class Timers:
         params = {
             "name": ASYNCIO_TIMER,
             "keys": text_array(records),
-            "steps": plain_array([record.step for record in records.values()]),
+            "steps": plain_array([get_side_number(record.step) for record in records.values()]),
             "outputs": text_array(record.dumps() for record in records.values()),
         }
         return Change(self._journal.run.fence, "insert_timers", params)

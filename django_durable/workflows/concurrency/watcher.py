@@ -5,17 +5,22 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import Future
 from contextlib import suppress
 from dataclasses import dataclass, field
+from datetime import UTC, datetime
 from functools import partial
 from typing import Any, NamedTuple
 
+from django_durable import exceptions
 from django_durable.core.run import Wait
+from django_durable.database.retry import remember_outage
 from django_durable.exceptions import Suspended
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.workflows.calls.suspension import SuspensionDelay, get_poll_interval
-from django_durable.workflows.runtime.cancellations import Cancellation
-from django_durable.workflows.runtime.context import WorkflowContext
-from django_durable.workflows.runtime.tasks import LINGER, suspend_soon
-from django_durable.workflows.runtime.threads import in_thread_to_completion, wait_uncancellable
+from django_durable.workflows.calls import results
+from django_durable.workflows.calls.results import RunResult
+from django_durable.workflows.calls.suspension import LINGER, SuspensionDelay, get_poll_interval
+from django_durable.workflows.concurrency.state import AsyncState
+from django_durable.workflows.concurrency.tasks import suspend_soon
+from django_durable.workflows.replay.records import AwaitResult, Raised
+from django_durable.workflows.runtime.threads import Cancellation, in_thread_to_completion, wait_uncancellable
 
 
 @dataclass(slots=True, eq=False)
@@ -29,7 +34,7 @@ class ResultCall:
     number: int
     run_id: str
     timeout: float | None
-    until: float | None  # the Unix time of the timeout
+    until: float | None
     decode: Callable[[Checkpoint], Any]
     value: Future[Any] = field(default_factory=Future)
 
@@ -44,19 +49,15 @@ class Remaining(NamedTuple):
     statuses: Sequence[str]
 
 
-# Reads the runs, on a thread, and sets the values of the calls that it can record, in the given order.
-ResultPoll = Callable[[WorkflowContext, Sequence[ResultCall]], Remaining]
-
-
-async def watch(context: WorkflowContext, poll: ResultPoll, call: ResultCall, _: Cancellation) -> Any:
+async def watch(context: AsyncState, request: AwaitResult) -> Any:
     """Wait until the awaited run's result is recorded, and return it.
 
     Raise Suspended if the calling run is suspended first.
     """
     branches = context.branches
     if branches.watcher is None:
-        branches.watcher = Watcher(context, poll)
-    return await branches.watcher.wait(call)
+        branches.watcher = Watcher(context)
+    return await branches.watcher.wait(ResultCall(*request))
 
 
 class Watcher:
@@ -65,9 +66,8 @@ class Watcher:
     The polling happens in one background asyncio task, which ends when there is nothing left to wait for.
     """
 
-    def __init__(self, context: WorkflowContext, poll: ResultPoll) -> None:
+    def __init__(self, context: AsyncState) -> None:
         self._context = context
-        self._poll = poll
         self._callers: dict[ResultCall, asyncio.Future[None]] = {}  # Each future releases its caller.
         self._has_changed = False  # whether a call has come or gone since the last poll began
         self._offered: Wait | None = None
@@ -117,7 +117,7 @@ class Watcher:
             await self._wait_for_other_branches()
             calls = list(self._callers)
             cancellation = Cancellation()
-            remaining = await in_thread_to_completion(partial(self._poll, context, calls), cancellation.note)
+            remaining = await in_thread_to_completion(partial(_poll, context, calls), cancellation.note)
             cancellation.check()
             for call in calls:
                 if call.value.done() and call in self._callers:
@@ -188,3 +188,54 @@ class Watcher:
         if len(self._callers) == 1:
             self._context.branches.watcher = None
         return self._callers.pop(call)
+
+
+def _poll(context: AsyncState, calls: Sequence[ResultCall]) -> Remaining:
+    """Poll all runs that an async workflow is awaiting, and record the result of each wait that is over."""
+    ids = [call.run_id for call in calls]
+    has_timers = any(call.until is not None for call in calls)
+    now = context.host.read_time() if has_timers else 0.0
+    behind = results.find_runs_behind(context, ids)
+    found = results.poll_statuses(context, ids)
+    ended = results.load_payloads(context, [run for run in found.values() if run.has_ended])
+
+    def find_answer(call: ResultCall) -> RunResult | Raised | None:
+        try:
+            results.check_not_own_run(context, [call.run_id], "result()")
+            results.check_found([call.run_id], found)
+        except (exceptions.WorkflowNotFound, exceptions.InvalidOption) as error:
+            return Raised(error)
+        if call.run_id in behind:
+            return Raised(behind[call.run_id])
+        if call.until is not None and call.until <= now and not found[call.run_id].has_ended:
+            return Raised(exceptions.ResultTimeout(call.run_id, call.timeout or 0))
+        return ended.get(call.run_id)
+
+    answers = {call: find_answer(call) for call in calls}
+    _record_answers(context, {call: answer for call, answer in answers.items() if answer is not None})
+
+    waiting = [call for call in calls if answers[call] is None]
+    runs = sorted({call.run_id for call in waiting})
+    until = min((call.until for call in waiting if call.until is not None), default=None)
+    wait = Wait(until=None if until is None else datetime.fromtimestamp(until, UTC), runs=tuple(runs))
+    may_suspend = until is None or until - now > context.suspend_after
+    return Remaining(wait if may_suspend else None, [found[run].status for run in runs])
+
+
+def _record_answers(context: AsyncState, answers: dict[ResultCall, RunResult | Raised]) -> None:
+    """Record the results of awaited runs, and hand each to the `result()` call that is waiting for it.
+
+    Skip the calls that have been cancelled.
+    """
+    checkpoints = {}
+    for call, answer in answers.items():
+        is_wanted = call.value.set_running_or_notify_cancel()
+        if is_wanted:
+            checkpoints[call] = results.result_checkpoint(context, call.number, answer, call.run_id)
+    results.record_in_batches(context, list(checkpoints.values()))
+    for call, checkpoint in checkpoints.items():
+        try:
+            call.value.set_result(call.decode(checkpoint))
+        except Exception as error:
+            remember_outage(error, context.using)
+            call.value.set_exception(error)

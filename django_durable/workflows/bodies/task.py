@@ -1,0 +1,47 @@
+"""Calls a Django task, which has no history. Each attempt starts at its first line."""
+
+from functools import partial
+
+from django_durable.declarations.registry import WorkflowDeclaration
+from django_durable.workflows.bodies.base import Body
+from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
+from django_durable.workflows.runtime.threads import in_thread
+from django_durable.workflows.state.rules import ALL_RULES
+
+
+class TaskRetries(Body):
+    """Computes a task's retry delay in the run's context, so that its `backoff` can use the tenant, say."""
+
+    _delay: tuple[BaseException, float | None] | None = None  # an error and its retry delay
+
+    def note_error(self, error: BaseException) -> None:
+        context = self.context
+        if not (isinstance(error, Exception) and self._may_be_retried()):
+            return
+        if blame(error, context.run, context.using).fault is Fault.CODE:
+            with running_workflow(None):
+                self._delay = error, self.get_retry_delay(error)
+
+    async def anote_error(self, error: Exception) -> None:
+        if self._may_be_retried():
+            await in_thread(partial(self.note_error, error))
+
+    def get_retry_delay(self, error: BaseException) -> float | None:
+        if self._delay is not None and self._delay[0] is error:
+            return self._delay[1]
+        return super().get_retry_delay(error)
+
+    def _may_be_retried(self) -> bool:
+        run = self.context.run
+        return run.attempt + 1 < run.max_attempts and self.context.stop.reason is None
+
+
+class TaskBody(TaskRetries):
+    """A sync or async task. Its function is the wrapper from `tasks.execution`."""
+
+    rules = ALL_RULES._replace(needs_steps=False, own_thread=False)
+
+    def __init__(self, context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
+        super().__init__(context, declaration)
+        context.is_task = True

@@ -1,0 +1,42 @@
+"""Calls a sync workflow function, which replays its history and then adds to it."""
+
+import traceback
+
+from django_durable.exceptions import NeedsStep, Snooze, Suspended
+from django_durable.runs.checkpoints import FailureOrigin, RetryState
+from django_durable.workflows.bodies.base import Body, unwrap_control_flow
+from django_durable.workflows.faults import find_mismatch, find_table_mismatch
+from django_durable.workflows.retries import prepare_retry
+from django_durable.workflows.runtime.refusals import check_awaited, refuse
+
+
+class WorkflowBody(Body):
+    """A sync workflow. `concurrency.body` has the subclass for an async one."""
+
+    def check_end(self, error: BaseException | None) -> None:
+        context = self.context
+        if context.activity.unawaited:
+            check_awaited(context, has_ended=True)
+        if error is None:
+            context.journal.await_children()
+            if context.history:
+                context.fit.check_end()
+            return
+        if not (isinstance(error, Suspended) and error.wait.is_sleep):
+            context.journal.await_writes()
+        ending = context.stop.reason or unwrap_control_flow(error)
+        if isinstance(ending, Snooze) and context.journal.calls and context.rules.needs_steps:
+            # Every replay would get the same recorded results, and snooze again.
+            place = traceback.extract_tb(ending.__traceback__)[-1]
+            refuse(context, NeedsStep(context.run.name, "raised Snooze", f"{place.filename}:{place.lineno}"))
+
+    def plan_retry(self, error: BaseException) -> tuple[FailureOrigin | None, RetryState]:
+        context = self.context
+        return prepare_retry(context, context.failures.find_causes(error, context.journal.calls))
+
+    def find_mismatch(self, error: BaseException) -> Exception | None:
+        context = self.context
+        # The records of calls after a failed query would not fit a replay in which that query succeeds.
+        has_ended_at_query = context.calls_before_unfit_table == context.journal.calls
+        mismatch = find_table_mismatch(error) if has_ended_at_query else None
+        return mismatch or find_mismatch(error, context.run, context.fit)

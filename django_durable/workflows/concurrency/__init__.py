@@ -1,0 +1,10 @@
+"""Replays an async workflow, whose asyncio tasks make durable calls concurrently.
+
+Tasks and sync workflows use nothing in this folder. To read it, begin with these modules:
+
+* `body` calls the function, and `context` is what its durable calls see.
+* `driver` takes one call from its step number to its result.
+* `result_order` delivers results and `timers` in the order in which they were first delivered.
+* `tasks` gives each asyncio task its own sequence of calls, and suspends the run once all are waiting.
+* `event_loop` reports the function's timers and callbacks to the others.
+"""
