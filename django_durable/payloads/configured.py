@@ -1,9 +1,11 @@
 """Defines the interface of DURABLE["SERIALIZER"], and loads the object that it names."""
 
-from functools import lru_cache
+from functools import cache
 from typing import Any, Protocol
 
 from django.core.exceptions import ImproperlyConfigured
+from django.core.signals import setting_changed
+from django.dispatch import receiver
 from django.utils.module_loading import import_string
 
 from django_durable.core.conf import settings
@@ -28,18 +30,15 @@ class Serializer(Protocol):
     def loads(self, text: str) -> Any: ...
 
 
-def own() -> Serializer:
-    """Return the serializer that DURABLE["SERIALIZER"] names, which is used to store all new values."""
-    return _import_serializer(settings().serializer)
-
-
 def covers_errors() -> bool:
     """Return whether DURABLE["SERIALIZER"] is used for stored errors too, typically to encrypt them."""
     return bool(getattr(own(), "covers_errors", False))
 
 
-@lru_cache(maxsize=8)
-def _import_serializer(path: str) -> Serializer:
+@cache
+def own() -> Serializer:
+    """Return the serializer that DURABLE["SERIALIZER"] names, which is used to store all new values."""
+    path = settings().serializer
     try:
         found: Serializer = import_string(path)
     except ImportError as error:
@@ -51,3 +50,9 @@ def _import_serializer(path: str) -> Serializer:
             "It must refer to an object like django_durable.json_serializer."
         )
     return found
+
+
+@receiver(setting_changed)
+def _forget_serializer(setting: str, **_: object) -> None:
+    if setting == "DURABLE":
+        own.cache_clear()

@@ -26,19 +26,13 @@ NOT_DATA = (BaseException, Model, type, ModuleType, FunctionType, GeneratorType,
 OBJECT_DEPTH = 3  # This reaches the headers of a request, but not everything that a client refers to.
 
 
-class MaskedErrors:
-    """The errors with masks that one execution of a run has restored. Without any, nothing is searched."""
+class MaskedErrors(set[str]):
+    """The messages of the masked errors that one execution has restored. Without any, nothing is searched."""
 
-    def __init__(self) -> None:
-        self.messages: set[str] = set()
-
-    def __bool__(self) -> bool:
-        return bool(self.messages)
-
-    def add(self, error: BaseException) -> None:
+    def add_error(self, error: BaseException) -> None:
         for show in (repr, str):
             with suppress(Exception):  # No code can pass on a message that its class fails to build.
-                self.messages.add(show(error))
+                self.add(show(error))
 
     def find_in(self, value: Any) -> bool:
         """Return whether the value holds a mask, other than in an error, a response or a message."""
@@ -46,9 +40,9 @@ class MaskedErrors:
 
     def _is_masked(self, text: str) -> bool:
         if SIGN in text:  # A class may build its message from its data.
-            return not any(_quotes(text, message) for message in self.messages.copy())
+            return not any(_quotes(text, message) for message in self.copy())
         if HIDDEN in text and "/" in text and " " not in text:  # A URL may have been cut out of a message.
-            return any(f" {text}" in message.replace("'", " ") for message in self.messages.copy())
+            return any(f" {text}" in message.replace("'", " ") for message in self.copy())
         return False
 
 

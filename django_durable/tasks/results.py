@@ -1,21 +1,15 @@
 """Builds Django's TaskResult objects, for the callers of a task and the receivers of its signals."""
 
 import dataclasses
-import logging
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from traceback import format_exception
 from typing import Any
 from uuid import uuid4
 
-from django.dispatch import Signal
 from django.tasks import TaskResult, TaskResultStatus
 from django.tasks.base import TaskError
-from django.tasks.signals import logger as task_logger
-from django.tasks.signals import task_enqueued
 from django.utils import timezone
 
-from django_durable.core import compat
-from django_durable.core.task_logs import shows_repeated_lines
 from django_durable.exceptions.repetition import make_printable
 from django_durable.payloads.errors import RECORDED_TRACEBACK
 from django_durable.tasks.generics import AnyTask, AnyTaskResult
@@ -60,15 +54,6 @@ def update_result(result: AnyTaskResult, **fields: Any) -> None:
     """Set fields of a frozen TaskResult in place, as Django's own backends do."""
     for name, value in fields.items():
         object.__setattr__(result, name, value)
-
-
-def is_observed(signal: Signal, log_receiver: Callable[..., None]) -> bool:
-    """Return whether sending a task signal would have any effect, such as Django's routine log line."""
-    if signal is task_enqueued:
-        is_logged = task_logger.isEnabledFor(logging.DEBUG)
-    else:
-        is_logged = shows_repeated_lines(task_logger)
-    return is_logged or not compat.is_only_receiver(signal, log_receiver)
 
 
 def describe_error(error: BaseException) -> TaskError:

@@ -14,13 +14,12 @@ from django_durable.runs.tasks import BaseTaskDeclaration
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Receipt
 from django_durable.workflows.bodies.base import Body
-from django_durable.workflows.bodies.task import TaskBody
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.concurrency.context import AsyncContext
 from django_durable.workflows.concurrency.event_loop import call_on_new_loop
 from django_durable.workflows.concurrency.fit import ConcurrentFit
 from django_durable.workflows.concurrency.result_order import ResultOrder
-from django_durable.workflows.modes import choose_body, choose_numbering
+from django_durable.workflows.modes import create_body
 from django_durable.workflows.replay.records import EndOfHistory
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.queries import watch_connections
@@ -33,17 +32,12 @@ STALL_POLLS = 10
 
 def create_dry_body(declaration: WorkflowDeclaration, run: Run, history: History, using: str) -> Body | None:
     """Return the body for a dry run, or None for a task, whose function would do its work."""
-    body_class = choose_body(declaration, run, history)
-    if issubclass(body_class, TaskBody):
-        return None
-    if isinstance(declaration, BaseTaskDeclaration) and declaration.is_at_most_once(run):
-        return None
     context_class = AsyncDryContext if declaration.is_async else DryContext
-    numbering = choose_numbering(declaration, run, history)
-    context = context_class(
-        run, history, DryHost(NoWriter(using)), numbering=numbering, atomic_depth=depth(using)
-    )
-    body = body_class(context, declaration)
+    body = create_body(declaration, run, history, DryHost(NoWriter(using)), context_class)
+    context = body.context
+    if context.is_task or (isinstance(declaration, BaseTaskDeclaration) and declaration.is_at_most_once(run)):
+        return None
+    context.atomic_depth = depth(using)
     # `inspection.dry_run` makes the first two checks itself, in order to explain their results.
     context.rules = context.rules._replace(
         valid_start=False, no_skipped_calls=False, own_undos=False, complete_undos=False, warnings=False
@@ -90,9 +84,7 @@ class DryContext(WorkflowContext):
     def check_live_call(self, number: int, name: str) -> None:
         end = EndOfHistory(number, name)
         self.stopped_at = self.stopped_at or end
-        if (
-            not self.is_async
-        ):  # Otherwise, each asyncio task continues until it reaches a new call of its own.
+        if not self.is_async:  # Each asyncio task continues until it reaches a new call of its own.
             self.stop.set(end)
         raise end
 

@@ -13,13 +13,13 @@ from django_durable.core.run import (
     Run,
 )
 from django_durable.database.retry import UserCodeRetries
-from django_durable.declarations.registry import workflows
+from django_durable.declarations.registry import WorkflowDeclaration, workflows
 from django_durable.exceptions import Superseded
 from django_durable.instrumentation import Span, get_sentry_scope, report, use_sentry_scope
 from django_durable.runs.history import History
 from django_durable.workflows import undo  # noqa: F401 (Every worker knows this built-in workflow.)
 from django_durable.workflows.bodies.base import Body
-from django_durable.workflows.modes import choose_body, choose_numbering
+from django_durable.workflows.modes import create_body
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.state.activity import Activity
 from django_durable.workflows.state.host import Host
@@ -34,6 +34,7 @@ class Execution:
     """
 
     outcome: Outcome  # set when the body has ended
+    declaration: WorkflowDeclaration | None = None  # set once the function is about to be called
     atomic_depth = 0  # how many atomic blocks are open around it, as in a test
 
     def __init__(
@@ -80,14 +81,12 @@ class Execution:
             self.run = self.run._replace(was_interrupted=True)
         started_at = self.started_at or self.claimed_at  # A busy worker claims runs before it has slots.
         run = self.run._replace(started_us=self.run.started_us + int((started_at - self.claimed_at) * 1e6))
-        declaration = workflows.get(run.name)
-        body_class = choose_body(declaration, run, history)
-        numbering = choose_numbering(declaration, run, history)
-        context = body_class.context_class(
-            run, history, host, numbering=numbering, due=self.due, atomic_depth=self.atomic_depth
-        )
+        self.declaration = workflows.get(run.name)
+        body = create_body(self.declaration, run, history, host)
+        context = body.context
         context.started_at = started_at
-        body = body_class(context, declaration)
+        context.stop.due = self.due
+        context.atomic_depth = self.atomic_depth
         if previous is not None:
             host.writer.resume(self.fence)
             context.continue_from(previous)
@@ -104,8 +103,6 @@ class Execution:
     def __enter__(self) -> None:
         assert self.context is not None, "begin() has been called"
         self._sentry_scope = get_sentry_scope()
-        if self.context.is_async:
-            self._task = asyncio.current_task()
         if self.is_stopped:
             self.__exit__()
             raise self.context.stop.set(Superseded(self.fence))
@@ -116,6 +113,13 @@ class Execution:
         self.is_in_body = False
         self._task = None
         self._is_cancelled = False
+
+    async def __aenter__(self) -> None:
+        self._task = asyncio.current_task()
+        self.__enter__()
+
+    async def __aexit__(self, *_: object) -> None:
+        self.__exit__()
 
     def stop(self) -> None:
         """Stop the workflow function by making its durable calls raise Superseded.

@@ -7,11 +7,11 @@
 | an async workflow      | `concurrency.body`             |
 | from before 0.12.0     | `earlier.bodies`               |
 
-A dry run uses the same classes, with a context of its own. See `inspection.dry_run`.
+A dry run uses the same classes, with a context of its own. See `dry_run`.
 """
 
 from django_durable.core.run import Run
-from django_durable.declarations.registry import WorkflowDeclaration
+from django_durable.declarations.registry import WorkflowDeclaration, workflows
 from django_durable.runs.history import History
 from django_durable.workflows.bodies.base import Body
 from django_durable.workflows.bodies.task import TaskBody
@@ -19,7 +19,8 @@ from django_durable.workflows.bodies.workflow import WorkflowBody
 from django_durable.workflows.concurrency.body import AsyncWorkflowBody
 from django_durable.workflows.earlier.bodies import choose_earlier_body
 from django_durable.workflows.earlier.numbering import FIRST, CompatibleNumbering
-from django_durable.workflows.replay.numbering import Numbering
+from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.state.host import Host
 
 
 def choose_body(declaration: WorkflowDeclaration, run: Run, history: History) -> type[Body]:
@@ -30,7 +31,23 @@ def choose_body(declaration: WorkflowDeclaration, run: Run, history: History) ->
     return AsyncWorkflowBody if declaration.is_async else WorkflowBody
 
 
-def choose_numbering(declaration: WorkflowDeclaration, run: Run, history: History) -> type[Numbering]:
-    """Return the class that gives each call its step number, or the one that it has in the history."""
-    has_old_numbers = run.has_history and history.highest >= FIRST
-    return CompatibleNumbering if declaration.is_async or has_old_numbers else Numbering
+def create_body(
+    declaration: WorkflowDeclaration,
+    run: Run,
+    history: History,
+    host: Host,
+    context_class: type[WorkflowContext] | None = None,
+) -> Body:
+    """Create the body and the context for one call of a run's function."""
+    body_class = choose_body(declaration, run, history)
+    context = (context_class or body_class.context_class)(run, history, host)
+    context.is_task = issubclass(body_class, TaskBody)
+    context.is_async = declaration.is_async
+    if declaration.is_async or (run.has_history and history.highest >= FIRST):
+        context.numbering_class = CompatibleNumbering
+    return body_class(context, declaration)
+
+
+def is_async(workflow: str) -> bool:
+    # A run of an unknown workflow is deferred without being executed.
+    return workflows.knows(workflow) and workflows.get(workflow).is_async

@@ -9,7 +9,6 @@ import threading
 import time
 import traceback
 from collections.abc import Awaitable
-from contextlib import nullcontext
 from contextvars import Token
 from functools import partial
 from typing import Any
@@ -24,13 +23,13 @@ from django_durable.exceptions import (
     DeadlinePassed,
 )
 from django_durable.payloads import serializer
-from django_durable.payloads.lazy_instances import Seal, loader_here, owner_here, seal_here
+from django_durable.payloads.lazy_instances import Reference, Seal, loader_here, owner_here, seal_here
 from django_durable.payloads.masks import MaskedErrors, masked_errors
 from django_durable.payloads.model_references import collect_references
 from django_durable.payloads.model_rows import is_in_run
 from django_durable.runs.caller_context import read_tenant_schema, restored
 from django_durable.runs.checkpoints import FailureOrigin, RetryState
-from django_durable.workflows.calls.handle import decode_arguments
+from django_durable.workflows.calls.handle import pass_followed_run
 from django_durable.workflows.follow_ups import bring_up_to_date, is_outdated
 from django_durable.workflows.instances.loading import RowLoader, look_up_all
 from django_durable.workflows.lost_rows import mark_lost_rows
@@ -46,8 +45,6 @@ from django_durable.workflows.runtime.refusals import (
 )
 from django_durable.workflows.state.rules import ALL_RULES
 
-NO_REFERENCES = nullcontext(())
-
 
 class Body:
     """One call of a run's function. The methods that begin with "a" are for an async function."""
@@ -59,12 +56,12 @@ class Body:
     def __init__(self, context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
         self.context = context
         self.declaration = declaration
+        self._follows = context.run.headers.follows  # the run whose undo or failure handler this is
         context.rules = self.rules
-        context.is_async = declaration.is_async
 
     def prepare(self) -> None:
         """Bring the stored run up to date with its declaration, if it has a follow-up or is one."""
-        if self.declaration.on_failure is not None or self.context.run.headers.follows is not None:
+        if self.declaration.on_failure is not None or self._follows is not None:
             bring_up_to_date(self.context, self.declaration)
 
     async def aprepare(self) -> None:
@@ -99,8 +96,9 @@ class Body:
         run = context.run
         with self, restored(run.headers, run.id, await self._load_tenant()):
             is_plain = serializer.is_plain_text(run.input, run.serialization)
+            decode = partial(self._decode, fetches_rows=True)  # Instances can't load lazily on a loop.
             may_query = not is_plain or run_tenant.get() is not None
-            args, kwargs = await threads.in_thread(self._decode) if may_query else self._decode()
+            args, kwargs = await threads.in_thread(decode) if may_query else decode()
             context.threads.add(threading.get_ident())
             threads.track_temporary_loop()
             ignore_control_flow(asyncio.get_running_loop())
@@ -216,24 +214,29 @@ class Body:
         schema = read_tenant_schema(self.context.run.headers)
         return None if schema is None else await threads.in_thread(partial(load_tenant, schema))
 
-    def _decode(self) -> Call:
+    def _decode(self, *, fetches_rows: bool = False) -> Call:
         context = self.context
         run = context.run
-        is_plain = serializer.is_plain_text(run.input, run.serialization)
-        tenant, follows = run_tenant.get(), run.headers.follows
+        references: list[Reference] = []
+        tenant, follows = run_tenant.get(), self._follows
         try:
             # Undos and failure handlers may have things to clean up outside the schema.
             if tenant is not None and follows is None and context.rules.valid_start:
                 check_schema(tenant.schema_name)
-            with NO_REFERENCES if is_plain else collect_references() as references:
-                args, kwargs = decode_arguments(run.input, run.serialization, follows, context.using)
+            if serializer.is_plain_text(run.input, run.serialization):
+                args, kwargs = serializer.decode_call(run.input, run.serialization)
+            else:
+                with collect_references() as references:
+                    args, kwargs = serializer.decode_call(run.input, run.serialization)
+            if follows is not None:
+                args, kwargs = pass_followed_run((args, kwargs), follows, context.using)
             if context.rules.valid_start:
                 self._check_call(args, kwargs)
         except BaseException as error:
             self.argument_error = error
             raise
         if references:
-            if context.is_async:  # Instances can't load lazily on an event loop.
+            if fetches_rows:
                 look_up_all(references)
             mark_lost_rows(context, references)
         return args, kwargs

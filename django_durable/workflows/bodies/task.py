@@ -2,10 +2,9 @@
 
 from functools import partial
 
-from django_durable.declarations.registry import WorkflowDeclaration
 from django_durable.workflows.bodies.base import Body
 from django_durable.workflows.faults import Fault, blame
-from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
+from django_durable.workflows.runtime.context import running_workflow
 from django_durable.workflows.runtime.threads import in_thread
 from django_durable.workflows.state.rules import ALL_RULES
 
@@ -41,7 +40,3 @@ class TaskBody(TaskRetries):
     """A sync or async task. Its function is the wrapper from `tasks.execution`."""
 
     rules = ALL_RULES._replace(needs_steps=False, own_thread=False)
-
-    def __init__(self, context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
-        super().__init__(context, declaration)
-        context.is_task = True

@@ -17,7 +17,7 @@ from django_durable.workflows.state.rules import Rules
 def choose_earlier_body(declaration: WorkflowDeclaration, run: Run, history: History) -> type[Body]:
     if not declaration.is_task:
         return AsyncLenientBody if declaration.is_async else LenientBody
-    if needs_replay(run, history):
+    if run.is_lenient and needs_replay(run, history):
         return AsyncReplayedTaskBody if declaration.is_async else ReplayedTaskBody
     return EarlierTaskBody
 

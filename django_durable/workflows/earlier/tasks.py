@@ -44,8 +44,8 @@ PLAIN_CALLS = {
 
 
 def needs_replay(run: Run, history: History) -> bool:
-    """Return whether this task has begun a step or a wait under an earlier release."""
-    return run.is_lenient and (run.was_woken or not all(map(_is_plain, history.iter_records())))
+    """Return whether a lenient task has begun a step or a wait."""
+    return run.was_woken or not all(map(_is_plain, history.iter_records()))
 
 
 def _is_plain(row: StoredCheckpoint) -> bool:

@@ -26,7 +26,7 @@ from django_durable import control, schedules, step, workflow
 from django_durable.declarations import discovery
 from django_durable.erasure import erase
 from django_durable.models import WorkflowStatus
-from django_durable.payloads.configured import _import_serializer
+from django_durable.payloads.configured import own
 from django_durable.tasks import task
 from django_durable.testing import drain, shift
 from tests.contrib.celery import project
@@ -60,7 +60,7 @@ def follow_guide(settings, monkeypatch):
         settings.PAYLOAD_KEYS, settings.DURABLE = vars(module).get("PAYLOAD_KEYS"), module.DURABLE
 
     yield follow
-    _import_serializer.cache_clear()
+    own.cache_clear()
 
 
 def notify(name, password):

@@ -24,7 +24,7 @@ from django_durable import (
     write_stream,
 )
 from django_durable.exceptions import PayloadUnreadable
-from django_durable.payloads.configured import _import_serializer
+from django_durable.payloads.configured import own
 from django_durable.tasks import task
 from django_durable.testing import shift
 from tests.factories import ExecutorFactory
@@ -48,7 +48,7 @@ def encrypted(load_page, settings, monkeypatch):
     page.run_snippet("SERIALIZER")
     settings.PAYLOAD_KEYS, settings.DURABLE = page.PAYLOAD_KEYS, page.DURABLE
     yield page.encrypted
-    _import_serializer.cache_clear()
+    own.cache_clear()
 
 
 @pytest.fixture

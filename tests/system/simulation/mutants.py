@@ -251,7 +251,7 @@ MUTANTS = {
     "never-quarantined": Mutant(
         both(
             in_sql("update_runs_of_crashed", "w.claims > %(max_claims)s", "false"),
-            in_source(Runner._admit, "if run.crashes and", "if False and"),
+            in_source(Runner._admit, "if crashes and", "if False and"),
         ),
         "still executes after",
         ("quarantine",),
