@@ -25,7 +25,7 @@ PUNCTUATION = re.compile(r"[][(),'\"]")  # JSON turns tuples into lists, and key
 
 
 @dataclass
-class Message:
+class TaskMessage:
     """A Celery task message in a JSON-compatible form, which is stored as the arguments of a run."""
 
     # The task's arguments if the body is JSON, otherwise Celery's `argsrepr` and `kwargsrepr` strings.
@@ -91,7 +91,7 @@ class Message:
         given = self.get_header(header)
         return maybe_make_aware(maybe_iso8601(given), get_app().timezone) if given else None
 
-    def is_retry_of(self, other: Message) -> bool:
+    def is_retry_of(self, other: TaskMessage) -> bool:
         is_same = (self.id, self.name) == (other.id, other.name)
         return is_same and self.headers["retries"] > other.headers["retries"]
 
@@ -107,7 +107,7 @@ class Message:
             if headers.get(name) is not None and not _is_default(headers[name], getattr(self, part), name)
         }
 
-    def copy_descriptions(self, other: Message) -> None:
+    def copy_descriptions(self, other: TaskMessage) -> None:
         """Copy a custom `argsrepr` and `kwargsrepr` from the message `other`, as retry() drops them."""
         own = self.find_descriptions() if self.envelope["body"] is None else {}
         self.envelope["headers"] |= other.find_descriptions() | own

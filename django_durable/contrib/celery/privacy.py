@@ -11,7 +11,7 @@ from celery.backends.base import DisabledBackend
 from django_durable.contrib import integration
 from django_durable.contrib.celery.executing import attempts, limits, outcomes, revocations
 from django_durable.contrib.celery.executing.runs import report_ending, run_task
-from django_durable.contrib.celery.messages import DESCRIPTIONS, Message, walk_signatures
+from django_durable.contrib.celery.messages import DESCRIPTIONS, TaskMessage, walk_signatures
 from django_durable.contrib.celery.models import Chord, ChordMember, get_rows
 from django_durable.contrib.celery.project import get_app
 from django_durable.contrib.integration import Dependents, PlainCall
@@ -116,18 +116,18 @@ class CeleryAdapter:
 adapter = CeleryAdapter()
 
 
-def _parse_message(kwargs: Any) -> Message | None:
+def _parse_message(kwargs: Any) -> TaskMessage | None:
     match kwargs:
         case {
             "args": args,
             "kwargs": named,
             "envelope": {"headers": {"task": _}, "content-type": _} as envelope,
         }:
-            return Message(args, named, envelope)
+            return TaskMessage(args, named, envelope)
     return None
 
 
-def _read_message(run: WorkflowStatus) -> Message | None:
+def _read_message(run: WorkflowStatus) -> TaskMessage | None:
     if not adapter.is_task(run):
         return None
     return _parse_message(integration.decode_call(run.input, run.serialization)[1])

@@ -5,6 +5,7 @@ Unless a task has `acks_late`, Celery acknowledges its message just before its c
 """
 
 import json
+from dataclasses import replace
 from functools import partial
 from secrets import token_hex
 from typing import Any
@@ -16,7 +17,7 @@ from celery.exceptions import Retry, TimeLimitExceeded, WorkerLostError
 
 from django_durable.contrib import integration
 from django_durable.contrib.celery.context import Attempt, AttemptRecord, describe_retry, keep_trying
-from django_durable.contrib.celery.messages import Message
+from django_durable.contrib.celery.messages import TaskMessage
 from django_durable.contrib.celery.models import get_results_alias
 
 EARLY_LOSSES = 2  # how often a task is tried again if its process dies before its code starts
@@ -74,7 +75,7 @@ def is_forbidden(task: Any) -> bool:
     return refuses_repeats(task) and keep_trying(integration.has_begun)
 
 
-def reset_counts(message: Message) -> Message:
+def reset_counts(message: TaskMessage) -> TaskMessage:
     """Return the current attempt's message. After an operator's restart, it counts its retries from 0."""
     context = integration.get_run_context()
     # A restart resets the run's own count too, so an ordinary retry needs no query.
@@ -84,7 +85,7 @@ def reset_counts(message: Message) -> Message:
     if not keep_trying(find_restart):
         return message
     headers = message.envelope["headers"] | {"retries": 0}
-    return Message(message.args, message.kwargs, message.envelope | {"headers": headers, "losses": 0})
+    return replace(message, envelope=message.envelope | {"headers": headers, "losses": 0})
 
 
 def choose_next_attempt(attempt: Attempt, error: Exception) -> AttemptRecord | None:
@@ -115,7 +116,7 @@ def _redeliver(attempt: Attempt, error: Exception, max_repeats: int) -> AttemptR
     if losses > max_repeats:
         return None
     envelope = message.envelope | {"redelivered": True, "losses": losses, "key": attempt.key}
-    return describe_retry(error, Message(message.args, message.kwargs, envelope), BACKOFF.delay(losses))
+    return describe_retry(error, replace(message, envelope=envelope), BACKOFF.delay(losses))
 
 
 def _retry(attempt: Attempt, error: Exception) -> AttemptRecord | None:

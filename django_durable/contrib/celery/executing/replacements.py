@@ -14,7 +14,7 @@ from django.db import transaction
 from django_durable import control
 from django_durable.contrib.celery.context import current_attempt, keep_trying
 from django_durable.contrib.celery.executing import outcomes, runs
-from django_durable.contrib.celery.messages import Message
+from django_durable.contrib.celery.messages import TaskMessage
 
 IN_TRANSACTION = "Call replace() outside atomic(). It raises Ignore, which would roll the replacement back."
 
@@ -53,7 +53,7 @@ def _send_once(on_replace: Hook) -> Hook:
     return replace
 
 
-def _enqueue(messages: list[Message], sender: str) -> None:
+def _enqueue(messages: list[TaskMessage], sender: str) -> None:
     """Enqueue the tasks that `Task.replace()` sent, unless they are already enqueued.
 
     Each new run is tagged with `sender`, an id for the `replace()` call. A call that is repeated after a

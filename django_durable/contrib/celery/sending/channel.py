@@ -17,7 +17,7 @@ from django_durable.contrib import integration
 from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.context import keep_trying
 from django_durable.contrib.celery.executing import runs
-from django_durable.contrib.celery.messages import Message
+from django_durable.contrib.celery.messages import TaskMessage
 from django_durable.contrib.celery.project import get_app
 from django_durable.contrib.celery.sending import remote
 
@@ -78,7 +78,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         if "task" in message["headers"]:
             message["properties"]["delivery_info"].update(exchange=exchange, routing_key=routing_key)
             for queue in self.find_queues(exchange, routing_key):
-                runs.send(Message.from_kombu(message, queue))
+                runs.send(TaskMessage.from_kombu(message, queue))
         elif exchange == get_app().control.mailbox.exchange.name:
             self._execute_command(message)
         elif exchange == get_app().conf.event_exchange:

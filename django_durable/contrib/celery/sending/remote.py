@@ -23,7 +23,7 @@ from django_durable.contrib.celery import support
 from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.executing import revocations, runs
 from django_durable.contrib.celery.executing.loading import import_tasks
-from django_durable.contrib.celery.messages import Message
+from django_durable.contrib.celery.messages import TaskMessage
 from django_durable.contrib.celery.models import Result, get_rows, has_atomic_block
 from django_durable.contrib.celery.project import get_app
 from django_durable.contrib.integration import call_on_thread, decode_call
@@ -120,17 +120,17 @@ def _select_tasks(**filters: Any) -> Iterator[QuerySet[WorkflowStatus]]:
         yield WorkflowStatus.objects.using(alias).filter(headers__on_failure__name=handler, **filters)
 
 
-def _read_tasks(condition: Q) -> Iterator[tuple[WorkflowStatus, Message]]:
+def _read_tasks(condition: Q) -> Iterator[tuple[WorkflowStatus, TaskMessage]]:
     for tasks in _select_tasks():
         for run in tasks.filter(condition).order_by("delay_until", "created_at"):
             if run.attempt:  # A retry may have other arguments.
                 yield run, runs.read_last_message(Handle(run.id, tasks.db))
             else:
                 args, kwargs = decode_call(run.input, run.serialization)
-                yield run, Message(*args, **kwargs)
+                yield run, TaskMessage(*args, **kwargs)
 
 
-def _describe(node: Node, run: WorkflowStatus, message: Message, *, safe: bool = False) -> dict[str, Any]:
+def _describe(node: Node, run: WorkflowStatus, message: TaskMessage, *, safe: bool = False) -> dict[str, Any]:
     """Return a dict that describes a task, in the format of Celery's `Request.info()`."""
     if safe:
         args, kwargs = message.headers.get("argsrepr"), message.headers.get("kwargsrepr")
