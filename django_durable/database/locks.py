@@ -9,7 +9,7 @@ import logging
 import threading
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from enum import Enum
 from itertools import count
 from typing import NamedTuple
@@ -103,17 +103,12 @@ def without_slot() -> Iterator[None]:
         slot.come_back()
 
 
-@contextmanager
-def short_lock_waits(using: str | None) -> Iterator[None]:
+def short_lock_waits(using: str | None) -> AbstractContextManager[object]:
     """Give the package's SQL a short lock timeout within the block, in transactions on this database.
 
     Passing None restores the usual timeout. The project's own queries are never affected.
     """
-    token = statements.short_lock_waits_on.set(using)
-    try:
-        yield
-    finally:
-        statements.short_lock_waits_on.reset(token)
+    return statements.short_lock_waits_on.set(using)
 
 
 def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], bool]) -> None:

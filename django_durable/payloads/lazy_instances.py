@@ -60,11 +60,8 @@ borrowers: dict[int, list[Owner]] = {}  # by the id of an instance, the executin
 @contextmanager
 def unsealed() -> Iterator[None]:
     """Let the block use the database in a workflow function, for a purpose that no replay depends on."""
-    token = seal_here.set(None)
-    try:
+    with seal_here.set(None):
         yield
-    finally:
-        seal_here.reset(token)
 
 
 class Reference(Lazy):

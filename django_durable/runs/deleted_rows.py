@@ -1,7 +1,7 @@
 """Cancels the runs that are linked to a row with `about=` when the application deletes that row."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager
 from contextvars import ContextVar
 from functools import partial
 
@@ -22,17 +22,12 @@ Spare = Callable[[set[str], str], set[str]]  # takes ids and their database, and
 _spare: ContextVar[Spare | None] = ContextVar("durable_spared_runs", default=None)
 
 
-@contextmanager
-def sparing(spare: Spare) -> Iterator[None]:
+def sparing(spare: Spare) -> AbstractContextManager[object]:
     """Within the block, exempt some runs from being cancelled when their `about=` row is deleted.
 
     `spare(ids, using)` receives the ids of the runs about to be cancelled, and returns those to leave alone.
     """
-    token = _spare.set(spare)
-    try:
-        yield
-    finally:
-        _spare.reset(token)
+    return _spare.set(spare)
 
 
 def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) -> None:

@@ -2,7 +2,7 @@
 
 import logging
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager, nullcontext
+from contextlib import AbstractContextManager, nullcontext
 from contextvars import ContextVar
 from functools import partial
 from typing import Any
@@ -51,17 +51,12 @@ _unwritten: ContextVar[dict[str, Any] | None] = ContextVar("durable_celery_unwri
 _is_reporting: ContextVar[bool] = ContextVar("durable_celery_is_reporting", default=False)
 
 
-@contextmanager
-def reporting_state() -> Iterator[None]:
+def reporting_state() -> AbstractContextManager[object]:
     """Within the block, read and write task states outside the current task's transaction and event loop.
 
     Nothing is written if the task's run has been cancelled or taken over.
     """
-    token = _is_reporting.set(True)
-    try:
-        yield
-    finally:
-        _is_reporting.reset(token)
+    return _is_reporting.set(True)
 
 
 def _commit_at_once(write: Callable[[], object], statement: str, params: dict[str, Any]) -> None:
@@ -135,11 +130,9 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
 
         Return None if Celery would not overwrite the state that is already stored.
         """
-        token = _unwritten.set(row := {"key": self.get_key_for_task(request.id)})
-        try:
+        row = {"key": self.get_key_for_task(request.id)}
+        with _unwritten.set(row):
             self.store_result(request.id, value, states.SUCCESS, request=request)
-        finally:
-            _unwritten.reset(token)
         return row if "value" in row else None
 
     @allow_on_event_loop
