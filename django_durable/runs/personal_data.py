@@ -27,6 +27,7 @@ from django_durable.core.headers import (
 from django_durable.core.record_names import GET_EVENT, LOG_STREAM, RESULT
 from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database import tenants
+from django_durable.database.querysets import may_mention
 from django_durable.database.statements import aware
 from django_durable.exceptions import MalformedPayload, WorkflowNotFound
 from django_durable.models import Message, StepOutput, StreamEntry, Undo, WorkflowStatus
@@ -41,7 +42,6 @@ from django_durable.runs.conversion import iter_payload_tables
 from django_durable.runs.enqueue import DROPPED_ARGUMENTS
 from django_durable.runs.headers import read_row_keys
 from django_durable.runs.marks import build_publisher_mark
-from django_durable.runs.text_search import may_mention
 
 ERASE_WORKFLOW = "django_durable.erase"
 COPIES = (RESULT, GET_EVENT)  # the calls whose checkpoints hold a value of another run

@@ -19,7 +19,6 @@ from tests.testapp.workflows import echo
 POLLING = (
     "worker.services.loop",
     "worker.services.poller",
-    "worker.services.strays",
     "worker.services.timing",
 )
 

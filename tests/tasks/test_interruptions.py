@@ -19,7 +19,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.runs.ownership import Witnesses
 from django_durable.testing import advance, drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
-from django_durable.worker.services import strays
+from django_durable.worker.services import poller
 from tests.support.commands import command
 from tests.support.crashes import die, lose_connection
 from tests.support.run_page import page
@@ -65,7 +65,7 @@ def list_warnings(caplog):
 
 @pytest.fixture
 def worker(monkeypatch):
-    monkeypatch.setattr(strays, "RECHECK_DELAY", 0.02)
+    monkeypatch.setattr(poller, "RECHECK_DELAY", 0.02)
     worker = BackgroundWorker(slots=1, poll_interval=0.05, no_scheduler=True)
     yield worker
     worker.stop()

@@ -11,7 +11,7 @@ from django_durable.models import StepOutput
 from django_durable.runs.ownership import Witnesses
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
-from django_durable.worker.services import strays
+from django_durable.worker.services import poller
 from django_durable.workflows.runtime.context import enclosing_workflow
 from django_durable.workflows.steps import batches
 from tests.support.waiting import until
@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 @pytest.fixture
 def worker(transactional_db, settings, monkeypatch):
-    monkeypatch.setattr(strays, "RECHECK_DELAY", 0.02)
+    monkeypatch.setattr(poller, "RECHECK_DELAY", 0.02)
     settings.DURABLE = {"LEASE": 3}
     Ledger.objects.bulk_create(Ledger(amount=0) for _ in range(6))
     worker = BackgroundWorker(slots=1, poll_interval=0.05, shutdown_timeout=10)

@@ -26,7 +26,7 @@ from django_durable import (
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.payloads.lazy_instances import unsealed
 from django_durable.worker.in_web_server import BackgroundWorker
-from django_durable.worker.services import strays
+from django_durable.worker.services import poller
 from tests.support.waiting import until
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
@@ -37,7 +37,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.
 @pytest.fixture(autouse=True)
 def worker(transactional_db, settings, monkeypatch):
     settings.DURABLE = {**getattr(settings, "DURABLE", {}), "LEASE": 3, "SUSPEND_AFTER": 0.01}
-    monkeypatch.setattr(strays, "RECHECK_DELAY", 0.02)
+    monkeypatch.setattr(poller, "RECHECK_DELAY", 0.02)
     worker = BackgroundWorker(slots=2, poll_interval=0.05)
     worker.start()
     yield

@@ -24,7 +24,7 @@ from django_durable import Status
 from django_durable.contrib import integration
 from django_durable.contrib.celery import gradual, project, support
 from django_durable.contrib.celery.executing import pool
-from django_durable.contrib.celery.executing.loading import list_receivers
+from django_durable.contrib.celery.project import list_receivers
 from django_durable.contrib.celery.results.backend import Backend
 from django_durable.contrib.celery.sending import beat
 

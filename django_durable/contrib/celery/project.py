@@ -1,10 +1,11 @@
-"""Finds the project's Celery app and reads its setup. This module doesn't need Django's models."""
+"""Finds the project's Celery app, reads its setup and imports its tasks. It doesn't need Django's models."""
 
 from typing import Any
-from weakref import WeakSet
+from weakref import ReferenceType, WeakSet
 
 import django
-from celery import _state
+from celery import _state, signals
+from celery.fixups.django import DjangoFixup
 from celery.utils.imports import qualname, symbol_by_name
 from django.apps import apps
 
@@ -66,3 +67,19 @@ def get_bootsteps(app: Any) -> dict[str, Any]:
     """Return the classes of the app's bootsteps by their dotted paths."""
     classes = [symbol_by_name(step) for steps in app.steps.values() for step in steps]
     return {qualname(each): each for each in classes}
+
+
+def import_tasks(app: Any) -> None:
+    """Import the project's tasks, as a Celery worker does when it starts."""
+    for receiver in list_receivers(signals.import_modules):
+        # Celery's fixup would repeat all checks, and django.setup(), which resets the worker's logging.
+        if isinstance(getattr(receiver, "__self__", None), DjangoFixup):
+            signals.import_modules.disconnect(receiver, sender=app)
+            signals.import_modules.disconnect(receiver)
+    app.loader.init_worker()
+
+
+def list_receivers(signal: Any) -> list[Any]:
+    """Return the receivers of a Celery signal, for all senders."""
+    found = (each() if isinstance(each, ReferenceType) else each for _, each in signal.receivers)
+    return [each for each in found if each is not None]

@@ -12,8 +12,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django_durable.contrib import integration
 from django_durable.contrib.celery import checks, support
 from django_durable.contrib.celery.executing import limits, pool, runs
-from django_durable.contrib.celery.executing.loading import import_tasks
-from django_durable.contrib.celery.project import get_app, get_bootsteps, uses_adapter
+from django_durable.contrib.celery.project import get_app, get_bootsteps, import_tasks, uses_adapter
 from django_durable.contrib.celery.results import waits
 from django_durable.contrib.celery.results.backend import Backend
 from django_durable.contrib.celery.sending import beat

@@ -1,9 +1,11 @@
 """Polls a worker's queues for work, and claims runs for the worker's free slots.
 
 `timing.PollTiming` decides when each queue is polled. If a PostgreSQL notification says that a particular
-queue has new runs, the poller claims them without polling first.
+queue has new runs, the poller claims them without polling first. `AdoptStrayRuns` finds the runs whose claim
+went unanswered.
 """
 
+import logging
 import math
 import time
 from collections import Counter
@@ -19,11 +21,12 @@ from django_durable.claims.identity import WorkerIdentity
 from django_durable.core.run import Run
 from django_durable.database.errors import get_sqlstate, is_connection_lost, is_unavailable
 from django_durable.database.statements import Statement
+from django_durable.models import WorkflowStatus
 from django_durable.worker.pool.admission import Suspects
 from django_durable.worker.pool.slots import Slots
+from django_durable.worker.services.base import Service
 from django_durable.worker.services.heartbeat import Heartbeat
 from django_durable.worker.services.listener import CapacityNotifier
-from django_durable.worker.services.strays import AdoptStrayRuns
 from django_durable.worker.services.team import ALONE, CALL_GROWTH, LISTENING_INTERVAL, ResponseRole
 from django_durable.worker.services.timing import (
     IDLE,
@@ -35,6 +38,11 @@ from django_durable.worker.services.timing import (
     ServedQueues,
 )
 from django_durable.worker.services.writer import ResultWriter
+
+RECHECK_DELAY = 1.0  # minimum seconds between two searches for stray runs
+FOUND = "Continuing %d runs whose claim was not answered or whose latest commits were lost"
+
+logger = logging.getLogger("django_durable.worker")
 
 
 class NextClaim(NamedTuple):
@@ -382,3 +390,51 @@ class Poller:
         self.start_runs(committed)
         result = committed.result
         return bool(result.runs) or result.found_limit_locked or result.leaves_capacity
+
+
+@dataclass(eq=False)
+class AdoptStrayRuns(Service):
+    """A service that resumes stray runs, which this worker owns in the database but isn't executing.
+
+    Strays arise when the response to a claim is lost, or when a database failover loses a run's latest
+    writes. The service must share the poller's thread, or it could find runs that the poller is about to
+    start.
+    """
+
+    name = "stray runs"
+
+    slots: Slots
+    writer: ResultWriter
+    lease: float
+    get_executor: Callable[[], UUID | None]
+    start: Callable[[list[Run]], None]
+
+    def __post_init__(self) -> None:
+        self._pause = self.lease
+        self._searched_at = time.monotonic()
+
+    def search_soon(self) -> None:
+        """Schedule a search for runs that the database assigns to this worker but that it isn't executing.
+
+        The search is repeated at growing intervals, because a claim whose response was lost may still be
+        committing.
+        """
+        self._pause = RECHECK_DELAY / 2
+        self.wake()
+
+    def tick(self) -> float:
+        executor = self.get_executor()
+        now = time.monotonic()
+        if executor is None or now < self._searched_at + RECHECK_DELAY:
+            return max(self._pause, RECHECK_DELAY)
+        self._searched_at = now
+        known = self.slots.owned
+        self.writer.write()  # Finish pending releases first, or their runs would look like strays.
+        runs: list[Run] = WorkflowStatus.objects.db_manager(self.writer.using).adopt(executor, known)
+        if runs:
+            logger.warning(FOUND, len(runs), extra={"event": "strays_found", "runs": len(runs)})
+            self.writer.note_interruptions(runs)
+            self.start([run._replace(was_interrupted=True) for run in runs])
+        # Keep searching once per lease period, because a failover behind a pooler can go unnoticed.
+        self._pause = min(self._pause * 2, self.lease)
+        return self._pause

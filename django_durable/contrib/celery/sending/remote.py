@@ -22,10 +22,9 @@ from django_durable import Status, control
 from django_durable.contrib.celery import support
 from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.executing import revocations, runs
-from django_durable.contrib.celery.executing.loading import import_tasks
 from django_durable.contrib.celery.messages import TaskMessage
 from django_durable.contrib.celery.models import Result, get_rows, has_atomic_block
-from django_durable.contrib.celery.project import get_app
+from django_durable.contrib.celery.project import get_app, import_tasks
 from django_durable.contrib.integration import call_on_thread, decode_call
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.workflows.calls.handle import Handle
