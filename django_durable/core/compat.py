@@ -18,14 +18,14 @@ import sys
 import threading
 import weakref
 from collections.abc import Callable, Coroutine, Iterable, Iterator
-from concurrent.futures import Executor
+from concurrent.futures import Executor, ThreadPoolExecutor
 from contextlib import AbstractContextManager, _AsyncGeneratorContextManager, contextmanager
 from contextvars import Context, Token
 from itertools import dropwhile, islice, pairwise
 from pathlib import Path
 from traceback import walk_tb
 from types import AsyncGeneratorType, FrameType, FunctionType, MethodType
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, override
 lazy from multiprocessing import spawn
 
 from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
@@ -129,6 +129,14 @@ def default_to_empty_context(thread: Any) -> None:
     """Give a thread that has yet to start an empty context, unless it was created with a context."""
     if thread._context is None:
         thread._context = Context()
+
+
+class EmptyContextExecutor(ThreadPoolExecutor):
+    """Starts its threads in an empty context, while the rest of `submit()` runs in the caller's."""
+
+    @override
+    def _adjust_thread_count(self) -> None:
+        Context().run(super()._adjust_thread_count)
 
 
 def get_pool_job(result: Any) -> int:

@@ -5,9 +5,6 @@ With `-X thread_inherit_context=1`, a plain thread would stay in the run or requ
 """
 
 import threading
-from concurrent.futures import ThreadPoolExecutor
-from contextvars import Context
-from typing import override
 
 from django_durable.core import compat
 
@@ -22,7 +19,5 @@ class OwnTimer(OwnThread, threading.Timer):
     pass
 
 
-class OwnThreadPool(ThreadPoolExecutor):
-    @override
-    def _adjust_thread_count(self) -> None:
-        Context().run(super()._adjust_thread_count)
+class OwnThreadPool(compat.EmptyContextExecutor):
+    pass

@@ -44,6 +44,17 @@ def test_get_interpreter_flags_includes_flags_from_the_command_line():
     assert "'thread_inherit_context=1'" in output
 
 
+def test_an_empty_context_executor_does_not_pass_the_callers_context_to_its_threads():
+    code = """if True:
+        import contextvars, runpy, sys
+        user = contextvars.ContextVar("user", default="nobody")
+        user.set("ada")
+        print(runpy.run_path(sys.argv[1])["EmptyContextExecutor"]().submit(user.get).result())
+    """
+    command = [sys.executable, "-Xthread_inherit_context=1", "-c", code, compat.__file__]
+    assert subprocess.check_output(command, text=True) == "nobody\n"
+
+
 def test_fingerprint_environment_changes_with_a_variable(monkeypatch):
     monkeypatch.setenv("SHOP_TOKEN", "one")
     before = compat.fingerprint_environment()
