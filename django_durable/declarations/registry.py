@@ -20,6 +20,7 @@ from django_durable.core.validators import (
     check_not_template,
     check_optional_duration,
     check_template,
+    invalid,
     is_template,
 )
 from django_durable.declarations import discovery
@@ -151,7 +152,7 @@ REUSE: Final = "reuse"
 
 def check_isolation(value: object) -> None:
     if not isinstance(value, bool) and value != REUSE:
-        raise InvalidOption(f"isolated must be {REUSE!r}, True or False, got {quoted(value)}")
+        raise invalid("isolated", f"{REUSE!r}, True or False", value)
 
 
 class Limits(NamedTuple):
@@ -263,7 +264,7 @@ class StepDeclaration(FunctionDeclaration):
             raise InvalidOption(f"{self.title} is isolated, so it cannot be async or atomic")
         error = self.soft_timeout_error
         if not (isinstance(error, type) and issubclass(error, BaseException)):
-            raise InvalidOption(f"soft_timeout_error must be an exception class, got {quoted(error)}")
+            raise invalid("soft_timeout_error", "an exception class", error)
         if self.isolated and "<locals>" in self.function.__qualname__:
             raise InvalidOption(f"{self.title} is isolated, so it must be defined at module level")
 
@@ -344,7 +345,7 @@ def check_undo(undo: object) -> StepDeclaration | None:
     """Return the declaration of the step given as `undo`, or raise InvalidOption."""
     declared = getattr(undo, "declaration", None)
     if undo is not None and not isinstance(declared, StepDeclaration):
-        raise InvalidOption(f"undo must be a @step function, got {quoted(undo)}")
+        raise invalid("undo", "a @step function", undo)
     if declared is not None and declared.undo is not None:
         raise InvalidOption(f"{declared.title} undoes another step, so it cannot have an undo itself")
     return declared
@@ -356,9 +357,7 @@ def check_handler(on_failure: object) -> WorkflowDeclaration | None:
         return None
     declared = getattr(on_failure, "declaration", None)
     if not isinstance(declared, WorkflowDeclaration) or getattr(on_failure, "options", 0) != declared.options:
-        raise InvalidOption(
-            f"on_failure must be a @workflow function, without using(), got {quoted(on_failure)}"
-        )
+        raise invalid("on_failure", "a @workflow function, without using()", on_failure)
     title = f"the failure handler {declared.name!r}"
     if mismatch := explain_mismatch(declared.function, 1, ()):
         raise InvalidOption(f"{title} must take one argument, the handle of the run: {mismatch}")

@@ -11,7 +11,7 @@ from django_durable.core.cron import LONGEST_NAME, build_times
 from django_durable.core.cron_lines import read_cron
 from django_durable.core.instants import time_zone
 from django_durable.core.options import Options
-from django_durable.core.validators import check_identifier, check_optional_duration
+from django_durable.core.validators import check_identifier, check_optional_duration, invalid
 from django_durable.declarations.registry import Call, WorkflowDeclaration, workflows
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
 from django_durable.exceptions.messages import quoted
@@ -52,7 +52,7 @@ class DeclaredSchedule:
 
 def check_catch_up(given: str) -> str:
     if given not in CATCH_UP:
-        raise InvalidOption(f"catch_up must be one of {', '.join(CATCH_UP)}, got {quoted(given)}")
+        raise invalid("catch_up", f"one of {', '.join(CATCH_UP)}", given)
     return given
 
 
