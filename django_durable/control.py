@@ -48,7 +48,8 @@ from django_durable.workflows.calls.handle import (
 )
 from django_durable.workflows.replay.records import at_once
 from django_durable.workflows.runtime.context import check_outside_workflow
-from django_durable.workflows.runtime.driver import perform, twin
+from django_durable.workflows.runtime.driver import perform
+from django_durable.workflows.runtime.twins import twin
 
 Runs = AnyRun | Iterable[AnyRun]
 

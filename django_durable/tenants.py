@@ -30,9 +30,5 @@ class TenantContext:
             tenant = None
         elif tenant is None or tenant.schema_name != value:
             tenant = load_tenant(value)
-        token = run_tenant.set(tenant)
-        try:
-            with schema_context(value) if tenant is None else tenant_context(tenant):
-                yield
-        finally:
-            run_tenant.reset(token)
+        with run_tenant.set(tenant), schema_context(value) if tenant is None else tenant_context(tenant):
+            yield

@@ -135,15 +135,12 @@ class Body:
             stop.has_returned = True
 
     async def await_function(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-        seal, task = seal_here.set(self.build_seal()), main_task.set(asyncio.current_task())
-        try:
-            return self.check_result(await self.declaration.function(*args, **kwargs))
-        except BaseException as error:
-            await self.close_generators(error)
-            raise
-        finally:
-            main_task.reset(task)
-            seal_here.reset(seal)
+        with seal_here.set(self.build_seal()), main_task.set(asyncio.current_task()):
+            try:
+                return self.check_result(await self.declaration.function(*args, **kwargs))
+            except BaseException as error:
+                await self.close_generators(error)
+                raise
 
     async def close_generators(self, error: BaseException) -> None:
         """Close the async generators of a function that has raised, so that they clean up within the run."""

@@ -53,11 +53,8 @@ class AsyncWorkflowBody(WorkflowBody):
         return value
 
     async def await_function(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-        token = function_here.set(self.context)
-        try:
+        with function_here.set(self.context):
             return await super().await_function(args, kwargs)
-        finally:
-            function_here.reset(token)
 
     async def close_generators(self, error: BaseException) -> None:
         stop, scopes = self.context.stop, self.context.branches.tasks
