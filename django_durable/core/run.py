@@ -1,12 +1,13 @@
 """The types that a worker uses to execute a run.
 
 `Run` is the claimed run, and `Fence` identifies the worker's claim on it. `Wait` describes what the run is
-waiting for, and `Outcome` why the worker stopped executing it.
+waiting for, `WaitTopic` how that is stored, and `Outcome` why the worker stopped executing it.
 """
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
+from itertools import starmap
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -111,6 +112,57 @@ class Awaited(NamedTuple):
     needs_all: bool = False  # whether the call waits for all of these things, instead of for the first
 
 
+class WaitTopic(str):
+    """What a suspended run waits for, as the columns `wait_topic` and `wait_topics` store it.
+
+    * "message <topic>", "event <run id> <key>" and "run <run id>" each name one thing.
+    * FOR_CHILDREN stands for several child runs, and FOR_SEVERAL for any other combination.
+    * A sleep has no topic. Readers represent that by an empty one.
+
+    SQL statements build and compare these strings too, so they must never change.
+    """
+
+    __slots__ = ()
+
+    @classmethod
+    def for_message(cls, mailbox: str) -> WaitTopic:
+        return cls(f"message {mailbox}")
+
+    @classmethod
+    def for_event(cls, run_id: str, key: str) -> WaitTopic:
+        return cls(f"event {run_id} {key}")
+
+    @classmethod
+    def for_run(cls, run_id: str) -> WaitTopic:
+        return cls(f"run {run_id}")
+
+    @property
+    def mailbox(self) -> str | None:
+        """The topic of the awaited message, which may be empty, or None if no message is awaited."""
+        return self._read("message")
+
+    @property
+    def event(self) -> str | None:
+        """The run id and the key of the awaited event, with a space between them. Both may contain spaces."""
+        return self._read("event")
+
+    @property
+    def run(self) -> str | None:
+        """The id of the run whose result is awaited."""
+        return self._read("run")
+
+    def is_event_of(self, run_id: str) -> bool:
+        return self.startswith(self.for_event(run_id, ""))
+
+    def _read(self, kind: str) -> str | None:
+        prefix, _space, subject = self.partition(" ")
+        return subject if prefix == kind else None
+
+
+FOR_CHILDREN = WaitTopic("children")
+FOR_SEVERAL = WaitTopic("any")
+
+
 class Wait(NamedTuple):
     """The messages, events or other runs that a run is waiting for. Any one of them ends the wait.
 
@@ -135,38 +187,27 @@ class Wait(NamedTuple):
         return self.purpose in (END_OF_PAUSE, ANOTHER_WORKER)
 
     @property
-    def topic(self) -> str | None:
-        """A string that names what the run waits for.
-
-        * For a single run, event or message, it is a name such as "run <id>".
-        * For several child runs, it is "children".
-        * For any other combination, it is "any".
-        * For a sleep, it is None.
-        """
+    def topic(self) -> WaitTopic | None:
+        """The value for the column `wait_topic`."""
         if self.is_sleep:
             return None
-        topics = [*(f"message {topic}" for topic in self.mailboxes), *self._of_others]
-        if len(topics) > 1:
-            only_children = self.children_only and not (self.mailboxes or self.events)
-            return "children" if only_children else "any"
-        return topics[0]
+        if len(self.mailboxes) + len(self.events) + len(self.runs) == 1:
+            return self._list_topics(self.runs)[0]
+        return FOR_CHILDREN if self.children_only and not (self.mailboxes or self.events) else FOR_SEVERAL
 
     @property
-    def topics(self) -> list[str]:
-        """Names such as "run <id>" for what the run is waiting for, if a single `topic` can't express it."""
-        if self.topic != "any":
-            return []
+    def topics(self) -> list[WaitTopic]:
+        """The value for the column `wait_topics`, which lists what FOR_SEVERAL stands for."""
         # Child runs and messages can wake the run without being listed. Messages are listed only for display.
-        messages = [f"message {topic}" for topic in self.mailboxes[:MAX_LISTED]]
-        return [*(self._of_events if self.children_only else self._of_others), *messages]
+        runs = () if self.children_only else self.runs
+        return self._list_topics(runs) if self.topic == FOR_SEVERAL else []
 
-    @property
-    def _of_others(self) -> list[str]:
-        return [*self._of_events, *(f"run {workflow_id}" for workflow_id in self.runs)]
-
-    @property
-    def _of_events(self) -> list[str]:
-        return [f"event {workflow_id} {key}" for workflow_id, key in self.events]
+    def _list_topics(self, runs: Sequence[str]) -> list[WaitTopic]:
+        return [
+            *starmap(WaitTopic.for_event, self.events),
+            *map(WaitTopic.for_run, runs),
+            *map(WaitTopic.for_message, self.mailboxes[:MAX_LISTED]),
+        ]
 
     @classmethod
     def joined(cls, waits: Sequence[Wait]) -> Wait:

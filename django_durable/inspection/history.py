@@ -41,6 +41,7 @@ from django_durable.core.record_names import (
     WAITS,
     WRITE_STREAM,
 )
+from django_durable.core.run import FOR_SEVERAL, WaitTopic
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import aware
 from django_durable.inspection.payloads import Payload
@@ -335,17 +336,17 @@ class History:
         return None
 
     @property
-    def wait_topic(self) -> str:
-        """What a suspended or cancelled run was last waiting for, such as "message <topic>" or "run <id>"."""
+    def wait_topic(self) -> WaitTopic:
+        """What a suspended or cancelled run was last waiting for."""
         if self.run.status not in (Status.WAITING, Status.CANCELLED):
-            return ""
-        match self.run.wait_topics:
+            return WaitTopic()
+        match self.run.topics:
             # A wait for an event may also end when the event's run does.
-            case [str(event), str(run)] if event.startswith(f"event {run.removeprefix('run ')} "):
+            case [event, end] if end.run and event.is_event_of(end.run):
                 return event
-            case [str(only)] if self.run.status == Status.CANCELLED:
+            case [only] if self.run.status == Status.CANCELLED:
                 return only
-        return self.run.wait_topic or ("any" if self.run.wait_topics else "")
+        return self.run.topic or (FOR_SEVERAL if self.run.topics else WaitTopic())
 
     def _find_begin(self, record: Record) -> datetime:
         """Estimate when a call with no recorded start began, from the end of the call before it."""

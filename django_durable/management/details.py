@@ -10,6 +10,7 @@ from django_durable.core.durations import in_words
 from django_durable.core.headers import FOLLOWS_HEADER, OCCURRENCE_HEADER
 from django_durable.core.instants import format_instant
 from django_durable.core.record_names import BATCH_POSITION, GIVEN_UP, RETRIES, WAITS
+from django_durable.core.run import FOR_SEVERAL
 from django_durable.core.states import LABELS, PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
@@ -117,7 +118,7 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
             text = failure.traceback or f"{failure.type}: {failure.message}"
             yield from map(printable, text.rstrip().splitlines())
     if run.status == Status.CANCELLED and history.wait_topic:
-        awaited = "several things" if history.wait_topic == "any" else history.wait_topic
+        awaited = "several things" if history.wait_topic == FOR_SEVERAL else history.wait_topic
         yield printable(f"it was waiting for: {awaited}")
     # The error comes last, because the end of the output is what the user sees first.
     if has_timed_out(run):

@@ -172,13 +172,12 @@ class RunsToErase:
         """Yield (waiting run id, awaited run id) for each run that is waiting for a run being erased."""
         is_for_run = may_mention("wait_topic", self.runs) | may_mention("wait_topics", self.runs)
         waiters = self.rows.filter(is_for_run, status=Status.WAITING, wait_topic__isnull=False)
-        for waiter, topic, several in waiters.values_list("pk", "wait_topic", "wait_topics"):
-            for each in several or [topic]:
-                kind, _, name = each.partition(" ")
-                if kind == "run" and name in self.runs:
-                    yield waiter, name
-                elif kind == "event":
-                    yield from ((waiter, run) for run in self.runs if name.startswith(f"{run} "))
+        for waiter in waiters.only("wait_topic", "wait_topics"):
+            for topic in waiter.topics or [waiter.topic]:
+                if topic.run in self.runs:
+                    yield waiter.pk, topic.run
+                elif topic.event:
+                    yield from ((waiter.pk, run) for run in self.runs if topic.is_event_of(run))
 
     def _iter_mentions(self) -> Iterator[tuple[str, str]]:
         """Yield (run id, mentioned id) for each unfinished run whose data mentions a run being erased."""

@@ -5,11 +5,10 @@ from typing import NamedTuple
 
 from django_durable.inspection.payloads import Payload
 from django_durable.models import Event, Message, WorkflowStatus
-from django_durable.models.history import APPROVAL_EVENT
+from django_durable.models.history import APPROVAL_EVENT, APPROVAL_MAILBOX
 from django_durable.payloads.redaction import redacted
 
 KEYS = {"id", "tool", "arguments"}
-TOPIC_PREFIX = f"{APPROVAL_EVENT} "
 
 
 class OpenApproval(NamedTuple):
@@ -28,7 +27,7 @@ def read_approvals(run: WorkflowStatus, using: str) -> list[OpenApproval] | None
         not isinstance(call, dict) or call.keys() != KEYS for call in calls
     ):
         return None  # The project may use this event key for something else.
-    by_topic = {f"{TOPIC_PREFIX}{call['id']}": call for call in calls}
+    by_topic = {f"{APPROVAL_MAILBOX}{call['id']}": call for call in calls}
     sent = Message.objects.using(using).filter(workflow_id=run.pk, topic__in=by_topic)
     answered = set(sent.values_list("topic", flat=True))
     approvals = []

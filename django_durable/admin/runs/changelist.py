@@ -424,7 +424,7 @@ class ListRows:
 
     def _render_button(self, run: ListedRun, facts: RunFacts) -> SafeString | str:
         """Render the button in a run's row: review an approval request, retry, resume, start or cancel."""
-        if (run.wait_topic or "").startswith(APPROVAL_TOPIC):
+        if run.topic.startswith(APPROVAL_TOPIC):
             return _render_link_button(self.links.run(run.pk), gettext("Review"), run)
         command = find_next_command(facts, self.commands) or self.commands.get("cancel")
         if command is None or not command.allows(facts):

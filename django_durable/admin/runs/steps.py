@@ -24,6 +24,7 @@ from django_durable.core.record_names import (
     WAIT_FIRST,
     WAITS,
 )
+from django_durable.core.run import FOR_CHILDREN
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.inspection.history import (
@@ -293,7 +294,7 @@ class Steps:
 
     def _add_wait(self, row: StepRow, call: RunCall) -> None:
         if call.end is None and call.name == RECV:
-            row.detail = self._find_awaited("message") or ""
+            row.detail = self.history.wait_topic.mailbox or ""
         if call.end is None and call.until and call.until > self.history.end:
             text = _("Until %(time)s") if call.name == SLEEP else _("Times out at %(time)s")
             row.note = text % {"time": format_time(call.until)} if row.is_in_progress else _("Interrupted")
@@ -325,16 +326,11 @@ class Steps:
             kind = "open" if row.is_in_progress else "bad" if child.status == Status.ERROR else "work"
             row.bars.append(TimelineBar(started, end, kind))
 
-    def _find_awaited(self, kind: str) -> str | None:
-        """Return what the run last waited for, or None if that isn't of this `kind`, such as "event"."""
-        waits_for, _space, what = self.history.wait_topic.partition(" ")
-        return what if waits_for == kind else None
-
     def _build_last_row(self, rows: list[StepRow]) -> StepRow | None:
         """Return a timeline row for the run's current state, such as "Queued", if one is needed."""
         history, status = self.history, self.run.status
         begin = history.last_progress
-        detail = self._find_awaited("message") or self._find_awaited("event") or ""
+        detail = history.wait_topic.mailbox or history.wait_topic.event or ""
         has_open_row = any(row.is_in_progress and row.kind != "child" for row in rows)
         have_calls_ended = all(call.end for call in history.calls)
         kind, bar, note = "wait", "waiting", ""
@@ -387,13 +383,13 @@ class Steps:
         )
 
     def _name_unrecorded_wait(self, rows: list[StepRow]) -> str | None:
-        kind = self.history.wait_topic.partition(" ")[0]
+        topic = self.history.wait_topic
         pending = {row.name for row in rows if row.is_in_progress}
-        if kind in ("run", "children"):
+        if topic.run or topic == FOR_CHILDREN:
             has_row = any(row.is_in_progress and row.kind == "child" for row in rows) or RESULT in pending
             return None if has_row else _("Wait for runs")
-        name = {"message": RECV, "event": GET_EVENT}.get(kind)
-        if name is not None:
+        if topic.event or topic.mailbox is not None:
+            name = GET_EVENT if topic.event else RECV
             return None if name in pending else str(TITLES[name])
         return None if pending else _("Wait")
 

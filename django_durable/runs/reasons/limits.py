@@ -15,6 +15,7 @@ from django_durable.claims.in_flight import InFlight
 from django_durable.claims.numbers import OldestInFlight
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.claims.usage import UsageCounter
+from django_durable.core.run import FOR_CHILDREN
 from django_durable.core.states import Status
 from django_durable.database.statements import aware
 from django_durable.models import Executor, Queue, WorkflowStatus
@@ -156,7 +157,7 @@ class FullLimits:
         words = {"count": count, "most": most, "name": scope.name}
         facts: dict[str, Any] = {"used": count, "limit": most, **scope.names}
         running = scope.runs.filter(claim_seq__isnull=False)
-        holders = list(running.values("pk", "status", "wake_at", "wait_topic")[: MAX_EXAMINED + 1])
+        holders = list(running.only("status", "wake_at", "wait_topic")[: MAX_EXAMINED + 1])
         if _blocks_itself(scope, holders):
             return Reason(
                 cause=Cause.LIMIT_BLOCKS_ITSELF,
@@ -167,7 +168,7 @@ class FullLimits:
                 **facts,
             )
         text = _("Concurrency limit reached for %(name)s (%(count)s of %(most)s running).") % words
-        waiting = sum(holder["status"] == Status.WAITING for holder in holders)
+        waiting = sum(holder.status == Status.WAITING for holder in holders)
         if waiting:
             more = ngettext("%(count)s of these is waiting.", "%(count)s of these are waiting.", waiting)
             text += " " + more % {"count": f"{waiting}{'+' if len(holders) > MAX_EXAMINED else ''}"}
@@ -238,7 +239,7 @@ def _longest(runs: QuerySet[Any]) -> tuple[str, ...]:
     return tuple(running.order_by("claim_seq").values_list("pk", flat=True)[:MAX_HOLDERS])
 
 
-def _blocks_itself(scope: Scope, holders: Sequence[dict[str, Any]]) -> bool:
+def _blocks_itself(scope: Scope, holders: Sequence[WorkflowStatus]) -> bool:
     """Return whether the runs that fill a limit are deadlocked.
 
     That is the case if each of them waits only for runs that also count toward it, or that it keeps from
@@ -254,15 +255,14 @@ def _blocks_itself(scope: Scope, holders: Sequence[dict[str, Any]]) -> bool:
         awaited |= waits_for
     others = scope.runs.model._default_manager.using(scope.runs.db).filter(awaited, completed_at=None)
     needs_slot = scope.runs.filter(claim_seq__isnull=True, status__in=[Status.ENQUEUED, Status.DELAYED])
-    free = others.exclude(pk__in=[holder["pk"] for holder in holders]).exclude(pk__in=needs_slot.values("pk"))
+    free = others.exclude(pk__in=[holder.pk for holder in holders]).exclude(pk__in=needs_slot.values("pk"))
     return not free.exists()
 
 
-def _awaited(holder: dict[str, Any]) -> Q | None:
+def _awaited(holder: WorkflowStatus) -> Q | None:
     """Return a Q object for the runs that this run awaits, or None if it isn't waiting solely for runs."""
-    if holder["status"] != Status.WAITING or holder["wake_at"] is not None:
+    if holder.status != Status.WAITING or holder.wake_at is not None:
         return None
-    kind, _space, workflow_id = (holder["wait_topic"] or "").partition(" ")
-    if kind == "run":
-        return Q(pk=workflow_id)
-    return Q(parent=holder["pk"]) if kind == "children" else None
+    if holder.topic.run:
+        return Q(pk=holder.topic.run)
+    return Q(parent=holder.pk) if holder.topic == FOR_CHILDREN else None
