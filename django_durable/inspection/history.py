@@ -15,7 +15,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from django.db.models import Case, OuterRef, Q, QuerySet, Subquery, TextField, When
+from django.db.models import Case, OuterRef, Q, Subquery, TextField, When
 from django.db.models.functions import JSONObject, Left
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -46,7 +46,7 @@ from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import aware
 from django_durable.inspection.payloads import Payload
 from django_durable.models import Executor, Message, WorkflowStatus
-from django_durable.models.history import Event, StepOutput
+from django_durable.models.history import Event, StepOutput, StepOutputQuerySet, is_call
 from django_durable.payloads.serializer import convert_to_json
 from django_durable.runs.checkpoints import BatchPosition
 from django_durable.runs.history import FIRST_ATTEMPT_MARK
@@ -139,10 +139,12 @@ class Period(NamedTuple):
 class Record(NamedTuple):
     """The metadata of one recorded call in a run's history, without its result or error.
 
-    `until` is when the call's sleep, timeout or retry delay ends.
+    `step` identifies the record, and `number` the call. `until` is when the call's sleep, timeout or retry
+    delay ends.
     """
 
     step: int
+    number: int
     name: str
     key: str | None
     child: str | None
@@ -157,7 +159,7 @@ class Record(NamedTuple):
         """The id of the asyncio task or `keyed()` block that made the call, or "" if there was none."""
         if self.key is not None:
             return self.key.rpartition(":")[0]
-        return str(abs(self.step) // WIDTH) if abs(self.step) >= FIRST else ""
+        return str(self.number // WIDTH) if self.number >= FIRST else ""
 
 
 @dataclass(slots=True, kw_only=True)
@@ -179,7 +181,7 @@ class RunCall:
     def last_number(self) -> int:
         """The highest step number that this call occupies in the run's history."""
         # A child run may use a second number for its result. recv() and get_event() use one for the timeout.
-        has_result = self.record is not None and self.record.step == self.number + 1
+        has_result = self.record is not None and self.record.number == self.number + 1
         return self.number + (has_result or self.name in (RECV, GET_EVENT))
 
     @property
@@ -219,15 +221,15 @@ class History:
         restarted_at = parse_time(run.headers.get(RESTARTED_AT_HEADER))
         self.restarted_at = restarted_at if restarted_at and restarted_at > self.created_at else None
         # A long history is loaded only in part, on both sides of the step number `around`.
-        before = self._read(Q(step__gt=0, step__lt=around), "-step") if around > 1 else []
-        after = self._read(Q(step__gte=around), "step") if around < LAST_STEP else []
+        calls = self.stored_steps.calls()
+        before = self._read(calls.filter(step__lt=around).order_by("-step")) if around > 1 else []
+        after = self._read(calls.filter(step__gte=around).order_by("step")) if around < LAST_STEP else []
         self.has_start, self.has_end = len(before) < self._most, len(after) < self._most
-        first = 1 if self.has_start else before[-1].step
-        last = LAST_STEP if self.has_end else after[-1].step
-        # The failed attempts of step N are stored under the step number -N.
+        first = 1 if self.has_start else before[-1].number
+        last = LAST_STEP if self.has_end else after[-1].number
         has_only_begun = Q(attempts=0, output__contains=FIRST_ATTEMPT_MARK)
-        retries = self._read(Q(step__range=(-last, -first), name=RETRIES) & ~has_only_begun, "step")
-        self.records = sorted([*before, *after, *retries], key=lambda record: abs(record.step))
+        retries = self._read(self.stored_steps.failed_attempts(first, last).exclude(has_only_begun))
+        self.records = sorted([*before, *after, *retries], key=lambda record: record.number)
         self.calls: list[RunCall] = []
         self._periods: list[Period] = []
         self._ready_at: list[datetime] = []  # when a wait ended, so that the run needed a worker again
@@ -238,7 +240,7 @@ class History:
             self._add_running_steps()
 
     @property
-    def stored_steps(self) -> QuerySet[StepOutput]:
+    def stored_steps(self) -> StepOutputQuerySet:
         """All of the run's stored records, which include their results and errors."""
         return StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk)
 
@@ -254,12 +256,11 @@ class History:
         is_too_long = self.stored_steps[MAX_MEASURED:].exists()
         return History(self.run, self.using, most=None if is_too_long else MAX_MEASURED + 1)
 
-    def _read(self, wanted: Q, order: str) -> list[Record]:
+    def _read(self, wanted: StepOutputQuerySet) -> list[Record]:
         has_time = When(name__in=[SLEEP, RETRIES, *TIMERS], then=Left("output", TIME_CHARACTERS))
         rows = (
-            self.stored_steps.filter(wanted)
+            wanted.with_numbers()
             .annotate(failed=Q(error__isnull=False), until=Case(has_time, output_field=TextField()))
-            .order_by(order)
             .values_list(*Record._fields)
         )
         return [
@@ -273,27 +274,28 @@ class History:
         return self.run.forked_from is not None and begin < self.created_at
 
     def _build_calls(self) -> None:
-        by_number = {record.step: record for record in self.records}
+        by_number = {record.number: record for record in self.records if is_call(record.step)}
+        attempts = {record.number: record for record in self.records if not is_call(record.step)}
         children: dict[str, RunCall] = {}
         for record in self.records:
             if record.name in TIMERS:
-                if record.step - 1 not in by_number:
+                if record.number - 1 not in by_number:
                     self._add_unfinished_wait(record)
-            elif record.step < 0:
-                if -record.step not in by_number:
+            elif not is_call(record.step):
+                if record.number not in by_number:
                     self._add_unfinished_step(record)
             elif record.name == SLEEP:
                 self._add_sleep(record)
             elif record.name.startswith(BATCH_POSITION):
                 self._add_batches(record)
             elif record.name in WAITS:
-                call = self._build_wait(record, by_number.get(record.step + 1))
+                call = self._build_wait(record, by_number.get(record.number + 1))
                 if record.child in children:
                     children[record.child].record = record
                 else:
                     self.calls.append(call)
             else:
-                call = self._add_step(record, by_number.get(-record.step))
+                call = self._add_step(record, attempts.get(record.number))
                 if record.child:
                     children[record.child] = call
 
@@ -323,7 +325,7 @@ class History:
 
     def lacks_record(self, number: int) -> bool:
         """Return whether this step is known to have no recorded outcome and no failed attempt."""
-        numbers = [abs(record.step) for record in self.records]
+        numbers = [record.number for record in self.records]
         # Nothing is known about the steps before the loaded part of a long history.
         return number not in numbers and (self.has_start or number > numbers[0])
 
@@ -365,7 +367,7 @@ class History:
         # The record of a cancelled call covers its whole execution, and not just the call.
         begin = self._find_begin(record._replace(started_at=record.completed_at))
         call = RunCall(
-            number=record.step,
+            number=record.number,
             name=record.name,
             begin=max(begin, record.started_at) if record.name == GIVEN_UP else record.started_at,
             end=record.completed_at,
@@ -383,7 +385,7 @@ class History:
 
     def _add_batches(self, position: Record) -> None:
         begin, end = self._find_first_attempt(position), position.completed_at
-        call = RunCall(number=position.step, name=position.name, begin=begin, end=end, record=position)
+        call = RunCall(number=position.number, name=position.name, begin=begin, end=end, record=position)
         self.calls.append(self._finish(position, call, State.WAITING))
         self._periods.append(Period(position.started_at, end, State.WORKING))
 
@@ -391,7 +393,7 @@ class History:
         begin = self._find_first_attempt(retries)
         until = retries.until if retries.until and retries.until > retries.completed_at else None
         self.calls.append(
-            RunCall(number=-retries.step, name=RETRIES, begin=begin, retries=retries, until=until)
+            RunCall(number=retries.number, name=RETRIES, begin=begin, retries=retries, until=until)
         )
         if until is not None:
             self._add_back_off(begin, retries, min(until, self.end))
@@ -410,7 +412,7 @@ class History:
         until = max(record.until or record.completed_at, record.started_at)
         end = until if until <= self.end else None
         call = RunCall(
-            number=record.step, name=SLEEP, begin=record.started_at, end=end, record=record, until=until
+            number=record.number, name=SLEEP, begin=record.started_at, end=end, record=record, until=until
         )
         self.calls.append(self._finish(record, call, State.WAITING))
         if end and (end - call.begin).total_seconds() > settings().suspend_after:
@@ -421,12 +423,12 @@ class History:
             timer = None
         begin = timer.started_at if timer else self._find_begin(record)
         topic, sent_at = (
-            self._received.get(record.step, (None, None)) if record.name == RECV else (None, None)
+            self._received.get(record.number, (None, None)) if record.name == RECV else (None, None)
         )
         until = timer and timer.until
         end = max(begin, min(record.completed_at, sent_at or until or record.completed_at))
         call = RunCall(
-            number=record.step,
+            number=record.number,
             name=record.name,
             begin=begin,
             end=end,
@@ -443,7 +445,7 @@ class History:
     def _add_unfinished_wait(self, timer: Record) -> None:
         name = timer.name.removesuffix(TIMER_SUFFIX)
         self.calls.append(
-            RunCall(number=timer.step - 1, name=name, begin=timer.started_at, until=timer.until)
+            RunCall(number=timer.number - 1, name=name, begin=timer.started_at, until=timer.until)
         )
         if self.run.status == Status.WAITING or self.run.completed_at:
             self._periods.append(Period(timer.started_at, self.end, State.WAITING))
@@ -451,7 +453,7 @@ class History:
     @cached_property
     def _received(self) -> dict[int, tuple[str, datetime]]:
         """Map the step number of each `recv()` call to the topic and send time of the message it received."""
-        numbers = [record.step for record in self.records if record.name == RECV]
+        numbers = [record.number for record in self.records if record.name == RECV]
         messages = Message.objects.using(self.using).filter(
             workflow_id=self.run.pk, consumed_step__in=numbers
         )

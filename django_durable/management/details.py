@@ -9,7 +9,7 @@ from django_durable import control
 from django_durable.core.durations import in_words
 from django_durable.core.headers import FOLLOWS_HEADER, OCCURRENCE_HEADER
 from django_durable.core.instants import format_instant
-from django_durable.core.record_names import BATCH_POSITION, GIVEN_UP, RETRIES, WAITS
+from django_durable.core.record_names import BATCH_POSITION, GIVEN_UP, WAITS
 from django_durable.core.run import FOR_SEVERAL
 from django_durable.core.states import LABELS, PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.database import routing
@@ -189,11 +189,11 @@ def _format_occurrence(stored: Any) -> str | None:
 
 def _read_retries(history: History) -> dict[int, Retries]:
     """Return {step number: its failed attempts} for the steps that are still being retried."""
-    numbers = [-call.number for call in history.calls[-MAX_STEPS:] if call.name == RETRIES]
-    records = history.stored_steps.filter(step__in=numbers)
+    steps = [call.retries.step for call in history.calls[-MAX_STEPS:] if call.retries and not call.record]
+    rows = history.stored_steps.filter(step__in=steps).with_numbers()
     return {
-        -step: parse_retries(Payload.from_text(text or ""), failures, history.run.name)
-        for step, failures, text in records.order_by("-step").values_list("step", "attempts", "output")
+        number: parse_retries(Payload.from_text(text or ""), failures, history.run.name)
+        for number, failures, text in rows.order_by("number").values_list("number", "attempts", "output")
     }
 
 

@@ -32,6 +32,7 @@ from django_durable.database.statements import aware
 from django_durable.exceptions import MalformedPayload, WorkflowNotFound
 from django_durable.models import Message, StepOutput, StreamEntry, Undo, WorkflowStatus
 from django_durable.models.about import is_about
+from django_durable.models.history import StepOutputQuerySet
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import MARK, collect_references
@@ -246,7 +247,7 @@ class RunsToErase:
         Message.objects.using(self.using).filter(topic=DROPPED_ARGUMENTS, consumed_step=None).delete()
         steps = StepOutput.objects.using(self.using)
         parents = {self.runs[each].parent_id for each in ids}
-        steps.filter(workflow_id__in=parents, child__in=ids).update(fingerprints=None)
+        steps.filter(workflow_id__in=parents, child__in=ids).clear_marks()
         for step, source in _iter_references(steps.filter(name__in=COPIES), ids):  # This can't use an index.
             self.readers[source].add(step.workflow_id)
             # A fork of a reader must not continue with a value that the run never returned.
@@ -260,11 +261,11 @@ class RunsToErase:
         return len(ids)
 
 
-def _iter_references(steps: QuerySet[StepOutput], ids: Collection[str]) -> Iterator[tuple[StepOutput, str]]:
+def _iter_references(steps: StepOutputQuerySet, ids: Collection[str]) -> Iterator[tuple[StepOutput, str]]:
     """Yield (step, run id) for each step that started one of these runs, or read its result or event."""
     marks: dict[str | None, str] = {build_publisher_mark(each): each for each in ids}
-    for step in steps.filter(Q(child__in=ids) | Q(fingerprints__in=marks)).defer("output", "error"):
-        yield step, step.child or marks[step.fingerprints]
+    for step in steps.referring_to(ids, marks).defer("output", "error"):
+        yield step, step.child or marks[step.marks]
 
 
 def find_row(key: str) -> Model | None:

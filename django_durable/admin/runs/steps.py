@@ -174,7 +174,7 @@ class Steps:
         rows = self.build_rows(shown)
         if not rest and history.has_end and not only_failed and (last := self._build_last_row(rows)):
             rows.append(last)
-        numbers = [abs(record.step) for record in history.records]
+        numbers = [record.number for record in history.records]
         earlier = None if history.has_start else max(numbers[0] - STEPS_PER_PAGE, 1)
         later = None if history.has_end else numbers[-1] + 1
         return StepPage(
