@@ -208,7 +208,7 @@ class Durations(NamedTuple):
     total: timedelta
 
 
-class History:
+class Timeline:
     """A run's steps, sleeps, waits and child runs, with their timing, reconstructed for display."""
 
     def __init__(self, run: WorkflowStatus, using: str, *, around: int = 1, most: int | None = None) -> None:
@@ -249,12 +249,12 @@ class History:
         return self.has_start and self.has_end
 
     @cached_property
-    def whole(self) -> History:
-        """A `History` with all of the run's calls, or only the first ones if there are too many to load."""
+    def whole(self) -> Timeline:
+        """A `Timeline` with all of the run's calls, or only the first ones if there are too many to load."""
         if self.is_whole:
             return self
         is_too_long = self.stored_steps[MAX_MEASURED:].exists()
-        return History(self.run, self.using, most=None if is_too_long else MAX_MEASURED + 1)
+        return Timeline(self.run, self.using, most=None if is_too_long else MAX_MEASURED + 1)
 
     def _read(self, wanted: StepOutputQuerySet) -> list[Record]:
         has_time = When(name__in=[SLEEP, RETRIES, *TIMERS], then=Left("output", TIME_CHARACTERS))

@@ -16,8 +16,8 @@ from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.inspection.history import (
     LAST_STEP,
-    History,
     RunCall,
+    Timeline,
     describe_call,
     describe_event,
     parse_batch_position,
@@ -75,8 +75,8 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
     """
     yield f"{printable(run.name)}  {printable(run.pk)}"
     reasons = control.why_waiting(run.pk)
-    history = History(run, run._state.db or routing.current(), around=LAST_STEP)
-    first_start = history.whole.first_start
+    timeline = Timeline(run, run._state.db or routing.current(), around=LAST_STEP)
+    first_start = timeline.whole.first_start
     moments = {
         "enqueued": run.created_at,
         "started" if first_start else "last started": first_start or run.started_at,
@@ -95,8 +95,8 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
         worker = Executor.objects.using(run._state.db).filter(pk=worker_id).first()
         label = "worker" if run.executor_id else "last worker"
         yield printable(f"{label}: {worker or f'{worker_id} (no longer running)'}")
-    yield from _format_crashes(history)
-    for entry in history.activity:
+    yield from _format_crashes(timeline)
+    for entry in timeline.activity:
         if entry.get("event") in WARNINGS:
             yield printable(f"{describe_event(entry)}.")
     yield from _format_reasons(reasons)
@@ -108,17 +108,17 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
         kind = "undo" if follow_up.name == UNDO_WORKFLOW else f"failure handler {follow_up.name}"
         yield printable(f"{kind}: {follow_up.pk}, {LABELS[Status(follow_up.status)].lower()}")
     yield from _format_payloads(run)
-    retrying = _read_retries(history)
-    yield from _format_steps(history, retrying)
-    yield from _format_log(read_log(run, history.using))
+    retrying = _read_retries(timeline)
+    yield from _format_steps(timeline, retrying)
+    yield from _format_log(read_log(run, timeline.using))
     for number, retries in retrying.items() if run.completed_at is None else ():
         for attempt, failure in retries.errors[:1]:
             yield ""
             yield printable(f"attempt {attempt} of step {retries.step or number} failed:")
             text = failure.traceback or f"{failure.type}: {failure.message}"
             yield from map(printable, text.rstrip().splitlines())
-    if run.status == Status.CANCELLED and history.wait_topic:
-        awaited = "several things" if history.wait_topic == FOR_SEVERAL else history.wait_topic
+    if run.status == Status.CANCELLED and timeline.wait_topic:
+        awaited = "several things" if timeline.wait_topic == FOR_SEVERAL else timeline.wait_topic
         yield printable(f"it was waiting for: {awaited}")
     # The error comes last, because the end of the output is what the user sees first.
     if has_timed_out(run):
@@ -139,12 +139,12 @@ def format_status(run: WorkflowStatus, reasons: Sequence[Reason]) -> str:
     return STATUS_NAMES[get_label(run, reasons)]
 
 
-def _format_crashes(history: History) -> Iterator[str]:
-    run = history.run
-    events = [entry.get("event") for entry in history.activity]
+def _format_crashes(timeline: Timeline) -> Iterator[str]:
+    run = timeline.run
+    events = [entry.get("event") for entry in timeline.activity]
     if run.status == PARKED:
         yield f"{describe_crashes(run.claims, events[-1] if events else None)}."
-    elif crashes := count_suspected_crashes(run, history.using):
+    elif crashes := count_suspected_crashes(run, timeline.using):
         yield f"Lost its worker {crashes} times, and is suspected of causing these crashes."
     elif crashes := events.count("recover") + events.count("park"):
         yield f"Lost its worker {pluralize(crashes, 'time')}."
@@ -187,46 +187,46 @@ def _format_occurrence(stored: Any) -> str | None:
         return f"{stored}"
 
 
-def _read_retries(history: History) -> dict[int, Retries]:
+def _read_retries(timeline: Timeline) -> dict[int, Retries]:
     """Return {step number: its failed attempts} for the steps that are still being retried."""
-    steps = [call.retries.step for call in history.calls[-MAX_STEPS:] if call.retries and not call.record]
-    rows = history.stored_steps.filter(step__in=steps).with_numbers()
+    steps = [call.retries.step for call in timeline.calls[-MAX_STEPS:] if call.retries and not call.record]
+    rows = timeline.stored_steps.filter(step__in=steps).with_numbers()
     return {
-        number: parse_retries(Payload.from_text(text or ""), failures, history.run.name)
+        number: parse_retries(Payload.from_text(text or ""), failures, timeline.run.name)
         for number, failures, text in rows.order_by("number").values_list("number", "attempts", "output")
     }
 
 
-def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[str]:
-    calls = history.calls[-MAX_STEPS:]
+def _format_steps(timeline: Timeline, retrying: dict[int, Retries]) -> Iterator[str]:
+    calls = timeline.calls[-MAX_STEPS:]
     records = [call.record for call in calls if call.record]
     # Only errors and the progress of batches are shown. Other results may be large.
     wanted = [record.step for record in records if record.failed or record.name.startswith(BATCH_POSITION)]
-    stored = {row.step: row for row in history.stored_steps.filter(step__in=wanted)}
-    runs = WorkflowStatus.objects.using(history.using).only("name", "status", "completed_at")
+    stored = {row.step: row for row in timeline.stored_steps.filter(step__in=wanted)}
+    runs = WorkflowStatus.objects.using(timeline.using).only("name", "status", "completed_at")
     children = runs.in_bulk([call.child for call in calls if call.child])
     rows = []
     for call in calls:
         if call.child in children:
-            rows.append(_format_child(call, children[call.child], history))
+            rows.append(_format_child(call, children[call.child], timeline))
         else:
             row = stored.get(call.record.step) if call.record else None
-            rows.append(_format_call(call, row, retrying, history))
+            rows.append(_format_call(call, row, retrying, timeline))
     if rows:
         yield ""
         yield from table(("step", "name", "duration", "result"), rows)
-    if len(history.calls) > MAX_STEPS or not history.has_start:
+    if len(timeline.calls) > MAX_STEPS or not timeline.has_start:
         yield "(earlier steps are not shown)"
 
 
 def _format_call(
-    call: RunCall, stored: StepOutput | None, retrying: dict[int, Retries], history: History
+    call: RunCall, stored: StepOutput | None, retrying: dict[int, Retries], timeline: Timeline
 ) -> tuple[object, ...]:
     position = parse_batch_position(Payload.from_text(stored.output or "")) if stored else None
     name = " ".join(filter(None, [*describe_call(call.name), call.topic]))
-    took = (call.end or history.end) - call.begin
+    took = (call.end or timeline.end) - call.begin
     if call.end is None or (position and not position.is_done):
-        result = "interrupted" if history.run.completed_at else "in progress"
+        result = "interrupted" if timeline.run.completed_at else "in progress"
     elif call.failed and stored and stored.error is not None:
         result = format_error_type(root_cause(stored.error).type)
     elif call.record and call.retries and call.retries.attempts >= call.record.attempts:
@@ -244,8 +244,8 @@ def _format_call(
     return call.number, name, _format_duration(took), f"run {call.child}" if call.child else result
 
 
-def _format_child(call: RunCall, child: WorkflowStatus, history: History) -> tuple[object, ...]:
-    end = to_utc(child.completed_at or history.now)
+def _format_child(call: RunCall, child: WorkflowStatus, timeline: Timeline) -> tuple[object, ...]:
+    end = to_utc(child.completed_at or timeline.now)
     if call.record and call.record.name in WAITS:  # A later retry of the child is not part of this call.
         end = min(end, call.record.completed_at)
     status = LABELS[Status(child.status)].lower()

@@ -29,9 +29,9 @@ from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.inspection.history import (
     TITLES,
-    History,
     Record,
     RunCall,
+    Timeline,
     describe_call,
     parse_batch_position,
     round_wait,
@@ -125,25 +125,25 @@ class StepPage:
         return [row.number for row in self.rows if row.number]
 
 
-def has_no_own_steps(history: History) -> bool:
+def has_no_own_steps(timeline: Timeline) -> bool:
     """Return whether the project's code has neither called a step nor waited for anything in this run."""
-    return is_adapter_task(history.run) or not (history.calls or history.wait_topic or history.fatal_step)
+    return is_adapter_task(timeline.run) or not (timeline.calls or timeline.wait_topic or timeline.fatal_step)
 
 
-def find_position(history: History, number: int) -> int:
-    """Return the index in `history.calls` of the first call at or after step `number`.
+def find_position(timeline: Timeline, number: int) -> int:
+    """Return the index in `timeline.calls` of the first call at or after step `number`.
 
     If that step recorded a child run's result, return the index of the call that started the child.
     """
-    for position, call in enumerate(history.calls):
+    for position, call in enumerate(timeline.calls):
         if call.record is not None and call.record.step == number:
             return position
-    return next((at for at, call in enumerate(history.calls) if call.number >= number), len(history.calls))
+    return next((at for at, call in enumerate(timeline.calls) if call.number >= number), len(timeline.calls))
 
 
-def find_start_near(history: History, number: int) -> int:
-    """Return the index in `history.calls` at which to start a page that shows step `number` in context."""
-    position = find_position(history, number)
+def find_start_near(timeline: Timeline, number: int) -> int:
+    """Return the index in `timeline.calls` at which to start a page that shows step `number` in context."""
+    position = find_position(timeline, number)
     return position - STEPS_BEFORE_FAILURE if position >= STEPS_PER_PAGE else 0
 
 
@@ -154,9 +154,9 @@ class Steps:
     """
 
     def __init__(
-        self, history: History, links: Links, reasons: Sequence[Reason] = (), *, with_payloads: bool
+        self, timeline: Timeline, links: Links, reasons: Sequence[Reason] = (), *, with_payloads: bool
     ) -> None:
-        self.history, self.run = history, history.run
+        self.timeline, self.run = timeline, timeline.run
         self.links, self.with_payloads = links, with_payloads
         self.reasons = reasons  # why the run is waiting
         self._reasons_of_children: dict[str, Sequence[Reason]] = {}
@@ -166,17 +166,17 @@ class Steps:
 
         If `start` is past the end, return the last page.
         """
-        history = self.history
-        calls = [call for call in history.calls if call.failed] if only_failed else history.calls
+        timeline = self.timeline
+        calls = [call for call in timeline.calls if call.failed] if only_failed else timeline.calls
         if start >= len(calls):
             start = max(len(calls) - STEPS_PER_PAGE, 0)
         shown, rest = calls[start : start + STEPS_PER_PAGE], calls[start + STEPS_PER_PAGE :]
         rows = self.build_rows(shown)
-        if not rest and history.has_end and not only_failed and (last := self._build_last_row(rows)):
+        if not rest and timeline.has_end and not only_failed and (last := self._build_last_row(rows)):
             rows.append(last)
-        numbers = [record.number for record in history.records]
-        earlier = None if history.has_start else max(numbers[0] - STEPS_PER_PAGE, 1)
-        later = None if history.has_end else numbers[-1] + 1
+        numbers = [record.number for record in timeline.records]
+        earlier = None if timeline.has_start else max(numbers[0] - STEPS_PER_PAGE, 1)
+        later = None if timeline.has_end else numbers[-1] + 1
         return StepPage(
             rows=rows,
             earlier=calls[max(start - STEPS_PER_PAGE, 0)].number if start else earlier,
@@ -194,12 +194,12 @@ class Steps:
         return [self._build_row(call, payloads, children.get(call.child or "")) for call in calls]
 
     def _read_payloads(self, numbers: list[int], columns: dict[str, Any]) -> dict[int, Any]:
-        steps = self.history.stored_steps.filter(step__in=numbers)
+        steps = self.timeline.stored_steps.filter(step__in=numbers)
         rows: Any = steps.annotate(**columns).values_list("step", "serialization", *columns, named=True)
         return {row.step: row for row in rows}
 
     def _read_children(self, ids: list[str]) -> dict[str, WorkflowStatus]:
-        runs = WorkflowStatus.objects.using(self.history.using).filter(pk__in=ids)
+        runs = WorkflowStatus.objects.using(self.timeline.using).filter(pk__in=ids)
         children = list(runs.only(*CHILD_COLUMNS).annotate(clock=ClockTimestamp()))
         if waiting := [child for child in children if child.status in (Status.WAITING, Status.DELAYED)]:
             # Their chips say whether they are retrying.
@@ -218,10 +218,10 @@ class Steps:
             detail=call.topic or detail,
             kind="wait" if is_wait else "call" if is_ours else "step",
             begin=call.begin,
-            end=call.end or self.history.end,
+            end=call.end or self.timeline.end,
             attempts=call.record.attempts if call.record else 1,
             is_in_progress=call.end is None and self.run.completed_at is None,
-            is_copied=self.history.is_copied(call),
+            is_copied=self.timeline.is_copied(call),
         )
         if row.kind == "step" and is_adapter_task(self.run):
             row.attempt_number = call.number // 2 + 1  # Each retry takes a number for its delay.
@@ -286,7 +286,7 @@ class Steps:
         row.attempts = retries.failures
         row.next_attempt = call.until
         is_running = self.run.status == Status.PENDING and (call.until is None or call.until <= end)
-        resumed = max(record.completed_at, self.history.claimed_at or end) if is_running else end
+        resumed = max(record.completed_at, self.timeline.claimed_at or end) if is_running else end
         row.bars += [TimelineBar(first_failure, resumed, pause)]
         row.bars += [TimelineBar(resumed, end, "open")] if is_running else []
         if not retries.failures and call.until and not is_running:
@@ -294,8 +294,8 @@ class Steps:
 
     def _add_wait(self, row: StepRow, call: RunCall) -> None:
         if call.end is None and call.name == RECV:
-            row.detail = self.history.wait_topic.mailbox or ""
-        if call.end is None and call.until and call.until > self.history.end:
+            row.detail = self.timeline.wait_topic.mailbox or ""
+        if call.end is None and call.until and call.until > self.timeline.end:
             text = _("Until %(time)s") if call.name == SLEEP else _("Times out at %(time)s")
             row.note = text % {"time": format_time(call.until)} if row.is_in_progress else _("Interrupted")
         row.bars = [TimelineBar(row.begin, row.end or row.begin, "waiting" if row.is_in_progress else "wait")]
@@ -314,7 +314,7 @@ class Steps:
             row.detail = short(child.pk) if suffix == child.pk else f"…-{suffix}"
         row.status = run_chip(child, self._reasons_of_children.get(child.pk, ()))
         if call.name == RESULT and not row.is_copied:  # The call that started it is not in this row.
-            row.begin = max(to_utc(child.created_at), self.history.created_at)
+            row.begin = max(to_utc(child.created_at), self.timeline.created_at)
         end = to_utc(child.completed_at or child.clock)
         # If the child was retried after this run had taken its result, that is not part of this call.
         row.end = end = max(min(end, result.completed_at) if result else end, row.begin)
@@ -328,37 +328,37 @@ class Steps:
 
     def _build_last_row(self, rows: list[StepRow]) -> StepRow | None:
         """Return a timeline row for the run's current state, such as "Queued", if one is needed."""
-        history, status = self.history, self.run.status
-        begin = history.last_progress
-        detail = history.wait_topic.mailbox or history.wait_topic.event or ""
+        timeline, status = self.timeline, self.run.status
+        begin = timeline.last_progress
+        detail = timeline.wait_topic.mailbox or timeline.wait_topic.event or ""
         has_open_row = any(row.is_in_progress and row.kind != "child" for row in rows)
-        have_calls_ended = all(call.end for call in history.calls)
+        have_calls_ended = all(call.end for call in timeline.calls)
         kind, bar, note = "wait", "waiting", ""
         if status == Status.PENDING and not has_open_row:
             title, kind, bar = _("Running"), "step", "open"
-            begin = max(begin, history.claimed_at or begin)
+            begin = max(begin, timeline.claimed_at or begin)
             note = _("A step is recorded when it finishes.")
         elif status == Status.WAITING and not self.run.wait_topic:
             if has_open_row:
                 return None
-            woken_at = to_utc(self.run.wake_at or history.now)
-            if woken_at <= history.now:
+            woken_at = to_utc(self.run.wake_at or timeline.now)
+            if woken_at <= timeline.now:
                 title, begin = _("Queued"), max(begin, woken_at)
             else:  # A wait for a limit key and a pause between batches leave no record.
                 detail = next((reason.limit_key for reason in self.reasons if reason.limit_key), "")
                 title = _("Wait for limit key") if detail else _("Wait")
                 note = _("Until %(time)s") % {"time": format_time(woken_at)}
-                begin = max(begin, history.claimed_at or begin)
+                begin = max(begin, timeline.claimed_at or begin)
         elif status == Status.WAITING:
             if not (title := self._name_unrecorded_wait(rows) or ""):
                 return None
-            begin = begin if history.records else history.claimed_at or begin
+            begin = begin if timeline.records else timeline.claimed_at or begin
         elif status == PARKED:
             title, kind, bar = _("Never finished"), "step", "bad"
             note = _("The run lost its worker here, in the next step or in the code between steps.")
-            if history.fatal_step:
-                title, note = describe_call(history.fatal_step)[0], title
-        elif status == Status.CANCELLED and history.wait_topic and have_calls_ended:
+            if timeline.fatal_step:
+                title, note = describe_call(timeline.fatal_step)[0], title
+        elif status == Status.CANCELLED and timeline.wait_topic and have_calls_ended:
             title, bar = self._name_unrecorded_wait([]) or "", "wait"
             note = _("The run was still waiting when it timed out or was cancelled.")
         elif status == Status.CANCELLED and rows and have_calls_ended:
@@ -369,7 +369,7 @@ class Steps:
             begin = max(begin, to_utc(self.run.updated_at))
         else:
             return None
-        begin = min(begin, history.end)
+        begin = min(begin, timeline.end)
         return StepRow(
             number=None,
             title=title,
@@ -377,13 +377,13 @@ class Steps:
             kind=kind,
             note=note,
             begin=begin,
-            end=history.end,
+            end=timeline.end,
             is_in_progress=self.run.completed_at is None,
-            bars=[TimelineBar(begin, history.end, bar)],
+            bars=[TimelineBar(begin, timeline.end, bar)],
         )
 
     def _name_unrecorded_wait(self, rows: list[StepRow]) -> str | None:
-        topic = self.history.wait_topic
+        topic = self.timeline.wait_topic
         pending = {row.name for row in rows if row.is_in_progress}
         if topic.run or topic == FOR_CHILDREN:
             has_row = any(row.is_in_progress and row.kind == "child" for row in rows) or RESULT in pending
@@ -396,7 +396,7 @@ class Steps:
     def _draw(self, rows: list[StepRow]) -> bool:
         """Draw the timeline of each row, and return whether idle periods were shortened."""
         times, zone = TimeFormat(), get_current_timezone()
-        day = self.history.now.astimezone(zone).date()
+        day = self.timeline.now.astimezone(zone).date()
         for row in rows:
             row.started = times.render_clock(row.begin)
             if (began := row.begin.astimezone(zone).date()) != day:

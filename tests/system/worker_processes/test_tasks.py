@@ -8,7 +8,7 @@ from django.db.models.functions import Now
 
 from django_durable import control, retrieve
 from django_durable.exceptions import StepProcessDied, StepTimeout, TaskInterrupted
-from django_durable.inspection.history import History
+from django_durable.inspection.history import Timeline
 from django_durable.models import WorkflowStatus
 from tests.support.waiting import until
 from tests.support.workers import hits, open_gate
@@ -63,7 +63,7 @@ def test_an_interrupted_task_starts_again_visibly_unless_it_has_at_most_once(sta
     }
     for run in once:  # The page shows when the task's code began, not when a worker refused to repeat it.
         row = WorkflowStatus.objects.annotate(clock=Now()).get(pk=run.id)
-        assert History(row, "default").first_start < Probe.objects.get(run_id=run.id, ev="enter").at
+        assert Timeline(row, "default").first_start < Probe.objects.get(run_id=run.id, ev="enter").at
     assert successor.lines.count("starts again") == 2
 
 

@@ -16,7 +16,7 @@ from django.utils import timezone
 
 from django_durable import control, in_batches, instrumentation, sleep, step, workflow
 from django_durable.database.statements import ClockTimestamp
-from django_durable.inspection.history import History
+from django_durable.inspection.history import Timeline
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.signals import transition
 from tests.support.commands import read_trends
@@ -84,7 +84,7 @@ def test_the_tasks_of_a_backlog_start_when_their_code_begins(timed, name, count)
         result.refresh()
         run = WorkflowStatus.objects.annotate(clock=ClockTimestamp()).get(pk=result.id)
         took = result.finished_at - result.started_at
-        assert History(run, "default").measure().working == took
+        assert Timeline(run, "default").measure().working == took
         differences.append(abs(took.total_seconds() - reported[result.id]))
     assert median(differences) < 0.002
 
