@@ -6,7 +6,7 @@ each hook in DURABLE["CONTEXT"] uses its dotted path as a key. `runs.headers` bu
 
 import json
 from collections.abc import Iterator, Mapping
-from datetime import datetime
+from datetime import UTC, datetime
 from functools import cached_property
 from typing import Any
 
@@ -106,6 +106,21 @@ class Headers(Mapping[str, Any]):
     def restarts(self) -> int:
         """How many times the run has called continue_as_new()."""
         return int(self.get(RESTARTS_HEADER, 0))
+
+    @property
+    def restarted_at(self) -> datetime | None:
+        """When the run last called continue_as_new(). An invalid time, as after an import, counts as none."""
+        try:
+            time = self._get_time(RESTARTED_AT_HEADER)
+            return time and time.astimezone(UTC)
+        except OverflowError, TypeError, ValueError:
+            return None
+
+    @property
+    def follow_ups(self) -> list[str]:
+        """The ids of the runs that were enqueued to undo this run or to handle its failure, oldest first."""
+        ids = self.get(FOLLOW_UPS_HEADER)
+        return ids if isinstance(ids, list) else []
 
     @property
     def follows(self) -> str | None:

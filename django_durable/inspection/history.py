@@ -21,7 +21,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.core.conf import settings
-from django_durable.core.headers import RESTARTED_AT_HEADER
+from django_durable.core.headers import Headers
 from django_durable.core.record_names import (
     BATCH_POSITION,
     CLOSE_STREAM,
@@ -218,7 +218,7 @@ class Timeline:
         self.claimed_at = run.started_at and to_utc(run.started_at)
         self.activity, self.failed_attempts = _read_entries(run.activity), _read_entries(run.failed_attempts)
         # continue_as_new() deletes the history. A fork copies this header from its original.
-        restarted_at = parse_time(run.headers.get(RESTARTED_AT_HEADER))
+        restarted_at = Headers(run.headers).restarted_at
         self.restarted_at = restarted_at if restarted_at and restarted_at > self.created_at else None
         # A long history is loaded only in part, on both sides of the step number `around`.
         calls = self.stored_steps.calls()

@@ -7,7 +7,7 @@ from typing import Any
 
 from django_durable import control
 from django_durable.core.durations import in_words
-from django_durable.core.headers import FOLLOWS_HEADER, OCCURRENCE_HEADER
+from django_durable.core.headers import OCCURRENCE_HEADER, Headers
 from django_durable.core.instants import format_instant
 from django_durable.core.record_names import BATCH_POSITION, GIVEN_UP, WAITS
 from django_durable.core.run import FOR_SEVERAL
@@ -102,7 +102,7 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
     yield from _format_reasons(reasons)
     if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
         yield f"progress: {percent} %"
-    if follows := run.headers.get(FOLLOWS_HEADER):
+    if follows := Headers(run.headers).follows:
         yield printable(f"{'undo' if run.name == UNDO_WORKFLOW else 'failure handler'} of run {follows}")
     for follow_up in list_follow_ups(run):
         kind = "undo" if follow_up.name == UNDO_WORKFLOW else f"failure handler {follow_up.name}"

@@ -5,7 +5,6 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
-from datetime import datetime
 from enum import StrEnum
 from functools import partial
 from itertools import chain
@@ -17,13 +16,7 @@ from django.db.models import CASCADE, PROTECT, RESTRICT, Exists, Model, OuterRef
 from django.db.models.fields.json import KT
 
 from django_durable.core.adapters import adapters, holds_message
-from django_durable.core.headers import (
-    FOLLOW_UPS_HEADER,
-    FOLLOWS_HEADER,
-    RESTARTED_AT_HEADER,
-    SHARED_HEADER,
-    UNDO_HEADER,
-)
+from django_durable.core.headers import FOLLOWS_HEADER, SHARED_HEADER, UNDO_HEADER, Headers
 from django_durable.core.record_names import GET_EVENT, LOG_STREAM, RESULT
 from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database import tenants
@@ -106,7 +99,7 @@ class RunsToErase:
             successors = set[str]()
             copies = set[str]()
             for run in new.values():
-                copies.update(run.headers.get(FOLLOW_UPS_HEADER, ()))
+                copies.update(Headers(run.headers).follow_ups)
                 copies.update(each["run"] for each in run.activity or () if each.get("event") == "fork")
                 for adapter in adapters:
                     dependents = adapter.find_dependents(run)
@@ -159,7 +152,7 @@ class RunsToErase:
         for run in self.runs.values():
             if (parent := parents.get(run.parent_id)) and self._remembers(parent, run):
                 uses[parent.pk].add(run.pk)
-            if follows := run.headers.get(FOLLOWS_HEADER):
+            if follows := Headers(run.headers).follows:
                 # An undo or failure handler reads the original run. Only the undo records what was undone.
                 self.needs[run.pk].add(follows)
                 if run.name == UNDO_WORKFLOW:
@@ -197,7 +190,7 @@ class RunsToErase:
         """Return the ids of the runs that still need the primary key of a row that is about to be deleted."""
         live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _owes_undo(run)]
         # An undo or a handler reads the payloads of the run that it follows.
-        in_use = {each for run in live for each in (run.pk, run.headers.get(FOLLOWS_HEADER))}
+        in_use = {each for run in live for each in (run.pk, Headers(run.headers).follows)}
         holders = set()
         for payload in _iter_payloads(list(self.runs.keys() & in_use), self.using):
             # If the erasure cancels the run, only the data that is needed to undo its steps matters.
@@ -213,8 +206,8 @@ class RunsToErase:
 
     def _remembers(self, parent: WorkflowStatus, child: WorkflowStatus) -> bool:
         """Return whether a parent run could still ask for the result of this child run."""
-        restarted_at = parent.headers.get(RESTARTED_AT_HEADER)
-        if restarted_at is None or aware(child.created_at) >= datetime.fromisoformat(restarted_at):
+        restarted_at = Headers(parent.headers).restarted_at
+        if restarted_at is None or aware(child.created_at) >= restarted_at:
             return True
         # After continue_as_new(), the parent knows the child's id only if its stored data contains it.
         payloads = _iter_payloads([parent.pk], self.using)
