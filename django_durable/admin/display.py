@@ -236,6 +236,11 @@ def with_dots_restored(view: Callable[..., Any]) -> Callable[..., Any]:
     return wrapper
 
 
+def read_number(text: str) -> int | None:
+    """Parse a count or a step number from a request. Return None if it isn't one."""
+    return int(text) if text.isdecimal() and len(text) < 11 else None
+
+
 def with_query(address: str, query: str) -> str:
     """Append an encoded query string to a URL, which may already have one."""
     return f"{address}{'&' if '?' in address else '?'}{query}"

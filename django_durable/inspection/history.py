@@ -610,12 +610,14 @@ def parse_batch_position(output: Payload | None) -> BatchPosition | None:
 
 
 def read_percent(run: WorkflowStatus) -> int | None:
-    """Return the percentage that a run has reported with progress(), or None.
+    """Return the percentage that a run has reported with progress(), or None, as after its success.
 
     `run` must be annotated with `progress=REPORTED_PROGRESS`.
     """
     progress = run.progress  # type: ignore[attr-defined]
-    return parse_percent(progress and convert_to_json(progress["start"], progress["tag"]))
+    if not progress or run.status == Status.SUCCESS:
+        return None
+    return parse_percent(convert_to_json(progress["start"], progress["tag"]))
 
 
 def parse_percent(reported: str | None) -> int | None:

@@ -14,6 +14,7 @@ from django_durable.core.run import FOR_SEVERAL
 from django_durable.core.states import LABELS, PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
+from django_durable.health.survey import Survey
 from django_durable.inspection.history import (
     LAST_STEP,
     RunCall,
@@ -36,7 +37,6 @@ from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.commands import list_follow_ups
 from django_durable.runs.headers import read_keep, read_row_keys
 from django_durable.runs.reasons.causes import (
-    AbleWorkers,
     Reason,
     describe_cancellation,
     describe_crashes,
@@ -45,7 +45,7 @@ from django_durable.runs.reasons.causes import (
     has_timed_out,
 )
 from django_durable.runs.reasons.suspects import count_suspected_crashes
-from django_durable.runs.stats import QueueAtWork
+from django_durable.runs.stats import queues_at_work
 
 PAYLOAD_CHARACTERS = 300  # characters shown of the input and the output
 MAX_STEPS = 50
@@ -100,7 +100,7 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
         if entry.get("event") in WARNINGS:
             yield printable(f"{describe_event(entry)}.")
     yield from _format_reasons(reasons)
-    if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
+    if (percent := read_percent(run)) is not None:
         yield f"progress: {percent} %"
     if follows := Headers(run.headers).follows:
         yield printable(f"{'undo' if run.name == UNDO_WORKFLOW else 'failure handler'} of run {follows}")
@@ -269,9 +269,7 @@ def _shorten(text: str) -> str:
     return printable(line if len(line) <= PAYLOAD_CHARACTERS else f"{line[:PAYLOAD_CHARACTERS]}…")
 
 
-def summarize_queues(
-    queues: Sequence[QueueAtWork], reasons: dict[str, tuple[Reason, ...]], workers: AbleWorkers
-) -> list[dict[str, Any]]:
+def summarize_queues(survey: Survey) -> list[dict[str, Any]]:
     """Return each queue's current state as a dict, for a command's JSON output."""
     return [
         {
@@ -281,10 +279,10 @@ def summarize_queues(
             "oldest": queue.waited.total_seconds() if queue.waited else None,
             "running": queue.running,
             "limit": queue.concurrency,
-            "workers": len(workers.serving(queue.name)),
-            "reasons": [reason.text for reason in reasons.get(queue.name, ())],
+            "workers": len(survey.workers.serving(queue.name)),
+            "reasons": [reason.text for reason in survey.reasons.get(queue.name, ())],
         }
-        for queue in queues
+        for queue in queues_at_work(survey.using)
     ]
 
 

@@ -37,7 +37,7 @@ from django_durable.admin.display import (
     undo_chip,
 )
 from django_durable.admin.runs import pagination
-from django_durable.admin.runs.actions import COMMANDS, find_next_command
+from django_durable.admin.runs.actions import COMMANDS, find_next_command, list_permitted
 from django_durable.admin.runs.filters import (
     NOT_ENDED,
     RANGE_FILTERS,
@@ -304,7 +304,7 @@ class ListRows:
         self.request, self.links, self.using = request, Links(site.name), using
         self.row_pages = RowPages(site, request)
         self.query = request.GET.urlencode()
-        self.commands = {name: each for name, each in COMMANDS.items() if may(request, each.permission)}
+        self.commands = list_permitted(request)
         self.name_command = cache(lambda name: str(COMMANDS[name].label))
         self.shows_payloads = may(request, "view_payload")
         self.times, self.gettext = TimeFormat(), cache(gettext)
@@ -352,7 +352,7 @@ class ListRows:
 
     def _list_notes(self, run: ListedRun, facts: RunFacts) -> list[str]:
         notes = [undo_chip(facts), describe_follow_up(facts, self.links)]
-        if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
+        if (percent := read_percent(run)) is not None:
             bar = '<progress max="100" value="{0}" aria-label="{1}"></progress> {0} %'
             notes.append(format_html(bar, percent, self.gettext("Progress")))
         return list(filter(None, notes))

@@ -22,7 +22,7 @@ from django_durable.management.output import pluralize, printable, table
 from django_durable.models import Executor, LostWorker, WorkflowStatus
 from django_durable.models.schedule import Schedule
 from django_durable.runs.reasons.causes import Cause, format_error_type
-from django_durable.runs.stats import Tally, queues_at_work, recent_failures
+from django_durable.runs.stats import Tally, recent_failures
 from django_durable.schedules.management import is_in_code
 
 MAX_FAILURES = 10
@@ -99,7 +99,7 @@ def collect_status(using: str) -> dict[str, Any]:
             {"worker": str(lost), "last_heartbeat": aware(lost.heartbeat_at).isoformat(), "runs": lost.runs}
             for lost in LostWorker.objects.using(using).recent()[:MAX_WORKERS]
         ],
-        "queues": summarize_queues(queues_at_work(using), survey.reasons, workers),
+        "queues": summarize_queues(survey),
         "next_schedule": _find_next_schedule(using),
         "failures": [
             {
