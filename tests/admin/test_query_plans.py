@@ -10,8 +10,8 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from django_durable import Status
+from django_durable.admin.runs import changelist
 from django_durable.admin.runs import filters as filters_module
-from django_durable.admin.runs import pagination
 from django_durable.database import sql
 from django_durable.exceptions import StepRetriesExhausted
 from django_durable.payloads.errors import describe
@@ -152,7 +152,7 @@ def test_finding_the_runs_about_a_model_instance_uses_an_index(admin_client):
 @pytest.mark.parametrize("term", ["text:nothing-like-it", "text:zq", "argument:number=5", "number=5", "zq"])
 @pytest.mark.usefixtures("new_tables")
 def test_a_search_of_payloads_reads_only_the_newest_runs(admin_client, monkeypatch, term):
-    monkeypatch.setattr(pagination, "MAX_ROWS", 10)  # This tempts the planner to read all runs by age.
+    monkeypatch.setattr(changelist, "MAX_ROWS", 10)  # This tempts the planner to read all runs by age.
     with connection.cursor() as cursor:
         cursor.execute(MANY_SUCCEEDED.replace("20000", "50000"))
         cursor.execute("ANALYZE durable_workflow_status")
@@ -231,7 +231,7 @@ class TestFilterWithFewMatches:
         self, admin_client, monkeypatch
     ):
         monkeypatch.setattr(filters_module, "MAX_SEARCHED", 2)
-        monkeypatch.setattr(pagination, "MAX_ROWS", 2)
+        monkeypatch.setattr(changelist, "MAX_ROWS", 2)
         past = timezone.now() - timedelta(days=9)
         self.old(10, id="late", status=Status.CANCELLED, deadline=past, completed_at=past)
         WorkflowFactory.create_batch(4, status=Status.CANCELLED)

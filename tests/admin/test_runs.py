@@ -12,7 +12,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from django_durable import Options, Status, enqueue_by_name, set_event, step, workflow, write_stream
-from django_durable.admin.runs import pagination, sidebar, steps
+from django_durable.admin.runs import changelist, sidebar, steps
 from django_durable.core.states import LABELS, sources
 from django_durable.models import Schedule, WorkflowStatus
 from django_durable.payloads.errors import describe
@@ -135,7 +135,7 @@ class TestRunList:
         assert admin_client.get(f"{LIST}?{lookup}").status_code == 400
 
     def test_the_list_stops_counting_at_its_row_limit_and_says_so(self, admin_client, monkeypatch):
-        monkeypatch.setattr(pagination, "MAX_ROWS", 3)
+        monkeypatch.setattr(changelist, "MAX_ROWS", 3)
         for _ in range(3):
             run_in()
         assert "Only the first" not in admin_client.get(LIST).content.decode()

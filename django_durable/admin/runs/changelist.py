@@ -3,14 +3,14 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from functools import cache
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any
 
 from django.contrib.admin import AdminSite
 from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
-from django.db.models import DateTimeField, F, Q, QuerySet
+from django.db.models import DateTimeField, F, Func, JSONField, Q, QuerySet
 from django.db.models.fields.json import KeyTransform
 from django.db.models.functions import Left
 from django.http import HttpRequest
@@ -36,7 +36,6 @@ from django_durable.admin.display import (
     status_chip,
     undo_chip,
 )
-from django_durable.admin.runs import pagination
 from django_durable.admin.runs.actions import COMMANDS, find_next_command, list_permitted
 from django_durable.admin.runs.filters import (
     NOT_ENDED,
@@ -59,7 +58,6 @@ from django_durable.inspection.payloads import Payload, format_value
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.models.history import APPROVAL_TOPIC
-from django_durable.models.subqueries import CurrentExecution, FirstStep
 from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.reasons.causes import (
@@ -77,6 +75,36 @@ from django_durable.runs.stats import Tally, count_statuses
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
 LONGEST_INPUT = 4000  # Longer arguments are not listed.
 SHOWN_CHARACTERS = 120  # of a message, or of the arguments
+# The maximum number of rows that pagination can reach. Users filter the list to find the others.
+MAX_ROWS = 1_000
+
+
+# These two subqueries are raw SQL, because the ORM is slow to compile them.
+class FirstStep(Func):
+    """A subquery that, given a run's id, selects one `column` of the run's first recorded step."""
+
+    arity = 1
+    template = (
+        "(SELECT s.%(column)s FROM durable_step_output AS s "
+        "WHERE s.workflow_id = %(expressions)s AND s.step = 1)"
+    )
+
+
+class CurrentExecution(Func):
+    """A subquery for what a run is doing: [worker's name, step in progress, last recorded step], as JSON."""
+
+    arity = 2  # the ids of the run and its worker
+    output_field = JSONField()
+    template = """(
+        SELECT jsonb_build_array(e.hostname || ':' || e.pid, e.steps -> run.id -> -1, (
+            SELECT jsonb_build_array(s.step, s.name) FROM durable_step_output AS s
+            WHERE s.workflow_id = run.id AND s.step > 0 ORDER BY s.step DESC LIMIT 1
+        ))
+        FROM (VALUES (%(expressions)s)) AS run (id, executor_id)
+        JOIN durable_executor AS e ON e.id = run.executor_id
+    )"""
+
+
 # The fields to load for each row. ROW_EXCERPTS adds computed values and excerpts of the large fields.
 ROW_FIELDS = (
     *("name", "status", "queue", "priority", "claims", "attempt", "wait_topic", "serialization", "parent"),
@@ -133,7 +161,9 @@ if TYPE_CHECKING:
         last_event: str | None
         cells: Cells
 
+    Pages = Paginator[Any]
 else:
+    Pages = Paginator
     ListedRun = WorkflowStatus
 
 
@@ -149,6 +179,34 @@ class StatusTab:
     runs: Tally | None
     url: str
     is_current: bool = False
+
+
+class BoundedPaginator(Pages):
+    """A paginator that fetches the ids of up to MAX_ROWS rows once, and then counts and slices that list."""
+
+    @cached_property
+    def ids(self) -> list[str]:
+        ids: list[str] = []
+        for rows in self._split_by_age():
+            ids += rows.values_list("pk", flat=True)[: MAX_ROWS + 1 - len(ids)]
+        return ids
+
+    def _split_by_age(self) -> list[QuerySet[Any]]:
+        """Split the queryset into recent and older runs if that lets each part use its own index."""
+        rows: Any = self.object_list
+        if "is_recent" not in rows.query.annotations or rows.query.order_by[:1] != ("-created_at",):
+            return [rows]
+        # A slow search covers only recent runs and a few older ones, such as those that are unfinished. In a
+        # single query, PostgreSQL might scan all runs to find the older ones.
+        return [rows.filter(is_recent=True), rows.filter(at_any_age=True, is_recent=False)]
+
+    @cached_property
+    def tally(self) -> Tally:
+        return Tally.capped(len(self.ids), MAX_ROWS)
+
+    @cached_property
+    def count(self) -> int:
+        return self.tally.number
 
 
 class BoundedList(RowLinks):
@@ -212,14 +270,14 @@ class BoundedList(RowLinks):
     def _count_tabs(self) -> dict[str, Tally]:
         using, filters = self.queryset.db, self.chosen.filters
         if filters.keys() <= {"status"}:
-            return count_statuses(using, pagination.MAX_ROWS)
+            return count_statuses(using, MAX_ROWS)
         counts = {}
         # Like its link, each tab finds its own cutoff for finished runs, unless the user has chosen one.
         kept = {name: value for name, value in filters.items() if name != "since" or name in self.params}
         for status in () if self.counts_url else TABS:
             chosen = ChosenRuns.limit_scan(kept | {"status": status}, self.chosen.at, using)
             rows = chosen.filter(WorkflowStatus.objects.using(using))
-            counts[status] = Tally.capped(rows[: pagination.MAX_ROWS + 1].count(), pagination.MAX_ROWS)
+            counts[status] = Tally.capped(rows[: MAX_ROWS + 1].count(), MAX_ROWS)
         return counts
 
     @property
