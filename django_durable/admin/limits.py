@@ -131,18 +131,12 @@ class LimitAdmin(DeclarableAdmin):
         log(request, [Limit(key=key)], text)
         self.message_user(request, text, messages.SUCCESS)
 
-    def changelist_view(
-        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
-    ) -> HttpResponse:
+    def build_list_context(self, request: HttpRequest) -> dict[str, Any]:
         """Show the holds above the list, because a key can be on hold without having a Limit row."""
-        return super().changelist_view(request, self._describe_holds(request) | (extra_context or {}))
+        return self._describe_holds(request)
 
-    def render_change_form(
-        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
-    ) -> HttpResponse:
-        if (limit := kwargs.get("obj")) is not None:
-            context |= self._describe_holds(request, limit)
-        return super().render_change_form(request, context, *args, **kwargs)
+    def build_row_context(self, request: HttpRequest, row: Limit) -> dict[str, Any]:
+        return self._describe_holds(request, row)
 
     def _describe_holds(self, request: HttpRequest, limit: Limit | None = None) -> dict[str, Any]:
         """Return the template context for all holds, or for those of the keys that `limit` applies to."""

@@ -73,11 +73,9 @@ class QueueAdmin(DeclarableAdmin):
         done, unchanged = _("Queue '%(name)s' is no longer paused."), _("Queue '%(name)s' was not paused.")
         self.change_rows(request, rows, unpause, gettext_noop("resumed"), done, unchanged)
 
-    def changelist_view(
-        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
-    ) -> HttpResponse:
-        url = self.links.to("queue", page="pauses") if self.has_button_permission(request) else ""
-        return super().changelist_view(request, {"pauses_url": url, **(extra_context or {})})
+    def build_list_context(self, request: HttpRequest) -> dict[str, Any]:
+        may_pause = self.has_button_permission(request)
+        return {"pauses_url": self.links.to("queue", page="pauses") if may_pause else ""}
 
     def has_delete_permission(self, request: HttpRequest, obj: Queue | None = None) -> bool:
         is_default = obj is not None and obj.name == DEFAULT_QUEUE
@@ -109,21 +107,18 @@ class QueueAdmin(DeclarableAdmin):
             (_("Options"), {"fields": OPTIONS}),
         ]
 
-    def render_change_form(
-        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
-    ) -> HttpResponse:
+    def build_row_context(self, request: HttpRequest, row: Queue) -> dict[str, Any]:
         """Show the queue's state and its buttons above the form."""
-        if (queue := kwargs.get("obj")) is not None:
-            self.complete_rows(request, [queue])
-            name, word = ("pause", _("Pause")) if queue.paused_at is None else ("unpause", _("Resume"))
-            switch = word, self.links.to("queue", queue.pk, page=name)
-            context["durable"] = {
-                "state": self.state(queue),
-                "switch": switch if self.has_button_permission(request) else None,
-                "pauses": self.links.to("queue", page="pauses"),
-                **(self._describe_runs(queue) if may(request, "view_workflowstatus") else {}),
-            }
-        return super().render_change_form(request, context, *args, **kwargs)
+        self.complete_rows(request, [row])
+        name, word = ("pause", _("Pause")) if row.paused_at is None else ("unpause", _("Resume"))
+        switch = word, self.links.to("queue", row.pk, page=name)
+        shown = {
+            "state": self.state(row),
+            "switch": switch if self.has_button_permission(request) else None,
+            "pauses": self.links.to("queue", page="pauses"),
+            **(self._describe_runs(row) if may(request, "view_workflowstatus") else {}),
+        }
+        return {"durable": shown}
 
     def _describe_runs(self, queue: Queue) -> dict[str, Any]:
         """Return the template context for the queue's load, and for why its first run does not start."""

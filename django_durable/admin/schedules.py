@@ -6,7 +6,7 @@ from typing import Any
 
 from django.contrib import admin
 from django.db.models import QuerySet
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest
 from django.utils.formats import date_format
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
@@ -89,19 +89,12 @@ class ScheduleAdmin(EditableAdmin):
             elif row.measure_delay(row.clock) > OVERDUE:
                 row.obstacle = chip(_("Overdue"), "bad")
 
-    def render_change_form(
-        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
-    ) -> HttpResponse:
-        row, links = kwargs.get("obj"), self.links
-        if row is not None:
-            self.complete_rows(request, [row])
-            switch = ("pause", _("Pause")) if row.paused_at is None else ("resume", _("Resume"))
-            buttons = [switch, ("run_now", _("Run now"))] if self.has_button_permission(request) else []
-            context["durable"] = {
-                "buttons": [(label, links.to("schedule", row.pk, page=name)) for name, label in buttons],
-                "runs": links.runs(schedule=row.name),
-            }
-        return super().render_change_form(request, context, *args, **kwargs)
+    def build_row_context(self, request: HttpRequest, row: Schedule) -> dict[str, Any]:
+        self.complete_rows(request, [row])
+        switch = ("pause", _("Pause")) if row.paused_at is None else ("resume", _("Resume"))
+        actions = [switch, ("run_now", _("Run now"))] if self.has_button_permission(request) else []
+        buttons = [(label, self.links.to("schedule", row.pk, page=name)) for name, label in actions]
+        return {"durable": {"buttons": buttons, "runs": self.links.runs(schedule=row.name)}}
 
     def has_delete_permission(self, request: HttpRequest, obj: Schedule | None = None) -> bool:
         return not (obj and self.find_reason_to_keep(obj)) and super().has_delete_permission(request, obj)
