@@ -125,7 +125,7 @@ def short(key: str) -> str:
     return f"…{key[-kept:]}" if len(key) >= 32 else key
 
 
-WORDS = {
+LABELS: dict[str, Any] = {
     Status.DELAYED: gettext_lazy("Delayed"),
     Status.ENQUEUED: gettext_lazy("Queued"),
     Status.PENDING: gettext_lazy("Running"),
@@ -134,8 +134,6 @@ WORDS = {
     Status.ERROR: gettext_lazy("Failed"),
     Status.CANCELLED: gettext_lazy("Cancelled"),
     PARKED: gettext_lazy("Quarantined"),
-}
-LABELS = {
     RETRYING: gettext_lazy("Retrying"),
     TIMED_OUT: gettext_lazy("Timed out"),
     WITHOUT_CODE: gettext_lazy("Missing code"),
@@ -167,8 +165,7 @@ def chip(word: Any, tone: str) -> SafeString:
 
 def status_chip(status: str) -> SafeString:
     """Render a coloured badge for a run's status, or for a more specific label such as "Retrying"."""
-    words: dict[Any, Any] = WORDS | LABELS
-    return chip(words.get(status, status), TONES.get(status, "quiet"))
+    return chip(LABELS.get(status, status), TONES.get(status, "quiet"))
 
 
 def undo_chip(run: RunFacts) -> SafeString | str:

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import may
-from django_durable.admin.display import LABELS, WORDS
+from django_durable.admin.display import LABELS
 from django_durable.core.instants import read_instant
 from django_durable.core.options import EARLIEST, LATEST
 from django_durable.core.states import (
@@ -51,8 +51,7 @@ from django_durable.runs.reasons.causes import format_time
 CHEAP = frozenset({"queue", "name", "version", "level", "interrupted"})
 
 STATUS_NAMES: dict[str, Any] = {
-    **{status.value: word for status, word in WORDS.items()},
-    **LABELS,
+    **{str(status): label for status, label in LABELS.items()},
     APPROVAL: gettext_lazy("Waiting for approval"),
     EXTRA_ATTEMPT: gettext_lazy("Extra attempt"),
     IN_FLIGHT: gettext_lazy("Counts toward limits"),
