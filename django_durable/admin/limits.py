@@ -34,9 +34,9 @@ from django_durable.models.limit import (
     read_limits,
     validate_key,
 )
-from django_durable.models.pause import check_names, read_pauses
 from django_durable.runs.reasons.causes import format_rate, format_time
 from django_durable.runs.stats import Tally
+lazy from django_durable.models.pause import check_names, read_pauses
 
 MAX_QUEUED = 100_000  # At most this many queued runs are read to count the backlog of each limit key.
 

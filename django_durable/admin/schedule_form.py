@@ -10,13 +10,13 @@ from django.utils.timezone import get_default_timezone_name
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable import schedules
 from django_durable.admin.editing import EditForm, explain_refusal
 from django_durable.database import routing
 from django_durable.exceptions import DurableError
-from django_durable.inspection.payloads import check_edited
 from django_durable.models.schedule import Schedule
-from django_durable.payloads import serializer
+lazy from django_durable import schedules
+lazy from django_durable.inspection.payloads import check_edited
+lazy from django_durable.payloads import serializer
 lazy from django_durable.schedules.firing import schedulable_names
 
 ARGUMENTS = ("positional", "arguments")

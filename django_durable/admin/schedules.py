@@ -13,21 +13,21 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
-from django_durable import schedules
 from django_durable.admin.base import may
 from django_durable.admin.display import NOTHING, ago, chip, moment, render_link, run_chip
 from django_durable.admin.editing import EditableAdmin
 from django_durable.admin.schedule_form import ARGUMENTS, ScheduleForm
 from django_durable.database.statements import ClockTimestamp
 from django_durable.exceptions import DurableError
-from django_durable.inspection.arguments import is_redacted
-from django_durable.inspection.payloads import Payload, format_value
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.models.pause import list_paused_names, read_pauses
 from django_durable.models.schedule import Schedule
 from django_durable.runs.reasons.causes import AbleWorkers
 from django_durable.runs.stats import select_last_outcome, select_last_start
+lazy from django_durable import schedules
 lazy from django_durable.health.survey import OVERDUE
+lazy from django_durable.inspection.arguments import is_redacted
+lazy from django_durable.inspection.payloads import Payload, format_value
+lazy from django_durable.models.pause import list_paused_names, read_pauses
 lazy from django_durable.schedules.management import is_in_code
 
 TIMES = [("cron", "interval"), "zone", "catch_up", "jitter"]

@@ -21,10 +21,10 @@ from django_durable.core.validators import (
     read_if_text,
 )
 from django_durable.database import routing
-from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import InvalidLimit, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
 from django_durable.payloads.row_keys import AnyField
+lazy from django_durable.database.notifications import ANYTHING, notify_workers
 
 
 class Settable(models.Model):

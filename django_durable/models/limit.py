@@ -27,8 +27,6 @@ from django_durable.core.validators import (
     read_if_text,
 )
 from django_durable.database import routing, statements
-from django_durable.database.notifications import ANYTHING, RUNS_AND_TIMERS, notify_workers
-from django_durable.database.retry import after_attempt, retry_on_outage
 from django_durable.database.statements import ClockTimestamp, Seconds, aware, text_array
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit, InvalidOption
 from django_durable.exceptions.messages import quoted
@@ -44,6 +42,8 @@ from django_durable.models.base import (
 from django_durable.models.fields import KeyField
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.planner.limits import Rate, ScopeLimits, ScopeUsage, limit_bucket, validate_period
+lazy from django_durable.database.notifications import ANYTHING, RUNS_AND_TIMERS, notify_workers
+lazy from django_durable.database.retry import after_attempt, retry_on_outage
 
 INVALID_PATTERN = "A pattern must end with *, and contain no other *."
 AMBIGUOUS_KEY = (

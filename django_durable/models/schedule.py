@@ -10,9 +10,6 @@ from django.db.models import F, Q
 from django.db.models.functions import Now
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.core.cron import LONGEST_NAME, Times, build_times
-from django_durable.core.cron_lines import read_cron
-from django_durable.core.instants import time_zone
 from django_durable.core.options import EARLIEST, LATEST, CreatedVia, Options, list_options
 from django_durable.core.validators import check_identifier, check_optional_duration, invalid, is_number
 from django_durable.database.statements import aware
@@ -21,6 +18,9 @@ from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.models.base import OnPostgreSQL, PinnedQuerySet, Settable
 from django_durable.models.fields import KeyField
 from django_durable.models.queue import DEFAULT_QUEUE
+lazy from django_durable.core.cron import LONGEST_NAME, Times, build_times
+lazy from django_durable.core.cron_lines import read_cron
+lazy from django_durable.core.instants import time_zone
 
 OPTIONS = tuple(name for name in list_options(CreatedVia.SCHEDULE) if name != "queue")  # It has a column.
 

@@ -19,14 +19,14 @@ from django_durable.core import compat
 from django_durable.core.conf import settings
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing
-from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue
 from django_durable.models.base import Declarable, SettableQuerySet
-from django_durable.models.repair import repair_database
 from django_durable.models.workflow import WorkflowStatus
+lazy from django_durable.database.notifications import ANYTHING, notify_workers
+lazy from django_durable.models.repair import repair_database
 
 FOREIGN_XID = 2**63 - 1  # a transaction id that no server reaches
 

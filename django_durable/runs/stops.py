@@ -7,8 +7,8 @@ from datetime import timedelta
 from typing import Any
 
 from django_durable.exceptions import ArgumentsChanged, RuleViolation
-from django_durable.payloads.errors import is_recorded, read_metadata
-from django_durable.payloads.values import ENCODER
+lazy from django_durable.payloads.errors import is_recorded, read_metadata
+lazy from django_durable.payloads.values import ENCODER
 
 MARK = '"beside":{"stopped":'  # The fragment stop_mark has a copy.
 # A refused task or step is delayed for twice as long, which means until someone starts it.

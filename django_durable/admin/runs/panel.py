@@ -14,10 +14,10 @@ from django.urls import reverse
 from django_durable.admin.base import find_database_problem, is_public_site
 from django_durable.admin.display import Links, explain, moment, render_link, run_chip, short
 from django_durable.database import routing
-from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.row_keys import build_row_keys, expand_row_keys, list_prefixes, parse_row_key
-from django_durable.runs.caller_context import build_tenant_filter
+lazy from django_durable.models.about import is_about
+lazy from django_durable.runs.caller_context import build_tenant_filter
 
 MAX_SHOWN = 20  # runs
 

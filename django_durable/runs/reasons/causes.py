@@ -12,14 +12,14 @@ from django.utils.timezone import localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from django_durable.claims.identity import WorkerIdentity
 from django_durable.core.durations import in_words
 from django_durable.core.states import RETRYING, TIMED_OUT, Status
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp, aware
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.models.executor import get_latest_version
-from django_durable.payloads.errors import summary
+lazy from django_durable.claims.identity import WorkerIdentity
+lazy from django_durable.payloads.errors import summary
 
 NAMED = 3  # the maximum number of versions that a message lists
 
