@@ -16,7 +16,8 @@ from urllib.error import HTTPError
 from django_durable.core.observed_calls import after_calls
 from django_durable.payloads.classes import check_type
 from django_durable.payloads.error_classes import CLASS_FACTORIES, adopt_new_classes
-from django_durable.payloads.error_state import TEXT, register_exception
+from django_durable.payloads.error_state import TEXT
+from django_durable.payloads.error_state import register_exception as register_exception
 
 LOG_ENTRY = ("message", "line", "column", "filename", "level_name", "domain_name", "type_name")
 

@@ -3,7 +3,7 @@
 from django_durable.core.validators import MAX_BYTES
 from django_durable.database import tenants
 from django_durable.runs.caller_context import capture, omitting_locale, read_tenant_schema
-from django_durable.runs.fingerprints import hash_text
+lazy from django_durable.runs.fingerprints import hash_text
 
 
 def find_tenant() -> str | None:

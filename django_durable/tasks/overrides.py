@@ -16,9 +16,9 @@ from django_durable.database import routing, tenants
 from django_durable.declarations.registry import Call
 from django_durable.exceptions import NeedsStep
 from django_durable.tasks.generics import AnyTask
-from django_durable.workflows.runtime.context import current_workflow
-from django_durable.workflows.runtime.lines import find_current_line
-from django_durable.workflows.runtime.refusals import refuse
+lazy from django_durable.workflows.runtime.context import current_workflow
+lazy from django_durable.workflows.runtime.lines import find_current_line
+lazy from django_durable.workflows.runtime.refusals import refuse
 
 
 def aenqueue(backend: Any, task: AnyTask, args: Sequence[Any], kwargs: dict[str, Any]) -> Any:

@@ -10,9 +10,9 @@ from django.tasks import TaskResult, TaskResultStatus
 from django.tasks.base import TaskError
 from django.utils import timezone
 
-from django_durable.exceptions.repetition import make_printable
-from django_durable.payloads.errors import RECORDED_TRACEBACK
 from django_durable.tasks.generics import AnyTask, AnyTaskResult
+lazy from django_durable.exceptions.repetition import make_printable
+lazy from django_durable.payloads.errors import RECORDED_TRACEBACK
 
 FIELDS = tuple(field.name for field in dataclasses.fields(TaskResult))
 TIMES = ("enqueued_at", "started_at", "finished_at", "last_attempted_at")

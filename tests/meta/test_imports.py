@@ -7,6 +7,7 @@ from inspect import isfunction
 from pkgutil import resolve_name
 
 import pytest
+from django.db import connection
 
 import django_durable
 from django_durable import control
@@ -148,9 +149,7 @@ print(engines["django"].from_string("{% load durable %}rendered").render())
     assert done.stdout == "rendered\n", done.stderr
 
 
-@pytest.mark.slow
-def test_starting_django_imports_neither_the_worker_nor_the_code_that_executes_runs():
-    program = """
+DECLARING_PROJECT = """
 import sys
 import django
 from django.conf import settings
@@ -158,29 +157,89 @@ from django.core.checks import run_checks
 
 admin = ["django.contrib.admin", "django.contrib.auth", "django.contrib.contenttypes"]
 settings.configure(
+    DATABASES={"default": %r},
     INSTALLED_APPS=[*admin, "django_durable"],
+    TASKS={"default": {"BACKEND": "django_durable.tasks.DurableBackend"}},
     TEMPLATES=[{"BACKEND": "django.template.backends.django.DjangoTemplates"}],
 )
 django.setup()
-run_checks()
-print(*sys.modules)
+
+from django_durable import step, workflow
+
+@step
+def charge(): ...
+
+@workflow(name="fulfil")
+def fulfil(): ...
 """
-    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
-    imported = set(done.stdout.split())
-    assert "django_durable.admin" in imported, done.stderr
-    for name in (
-        "worker",
-        "maintenance",
-        "control",
+ENQUEUE_BOTH = """
+from django.db import transaction
+from django_durable.tasks import task
+
+@task
+def notify(): ...
+
+run_checks()
+with transaction.atomic():
+    fulfil.enqueue()
+    notify.enqueue()
+    transaction.set_rollback(True)
+"""
+
+
+def list_imported(program=""):
+    """Return the package's modules that a project has imported after declaring a workflow, and `program`."""
+    database = {name: connection.settings_dict[name] for name in ("NAME", "USER", "PASSWORD", "HOST", "PORT")}
+    setup = DECLARING_PROJECT % {"ENGINE": "django.db.backends.postgresql", **database}
+    done = subprocess.run(
+        [sys.executable, "-c", f"{setup}{program}\nprint(*sys.modules)"], capture_output=True, text=True
+    )
+    assert done.returncode == 0, done.stderr
+    return {name.partition(".")[2] for name in done.stdout.split() if name.startswith("django_durable")}
+
+
+@pytest.mark.slow
+def test_declaring_a_workflow_imports_few_modules():
+    imported = list_imported()
+    assert "admin" in imported
+    assert len(imported) <= 110
+
+
+@pytest.mark.slow
+@pytest.mark.django_db
+def test_checks_and_enqueues_import_neither_the_worker_nor_the_code_that_executes_runs():
+    imported = list_imported(ENQUEUE_BOTH)
+    assert "runs.enqueue" in imported
+    assert not imported & {
         "admin.overview",
         "admin.runs.detail",
         "claims.limited",
+        "control",
         "runs.commands",
-        "workflows.bodies.base",
-        "workflows.steps.attempts",
-        "workflows.processes.process",
-    ):
-        assert f"django_durable.{name}" not in imported
+        "tasks.execution",
+        "worker",
+        "workflows.bodies",
+        "workflows.concurrency",
+        "workflows.earlier",
+        "workflows.processes",
+        "workflows.runner",
+        "workflows.state.journal",
+        "workflows.steps",
+    }
+
+
+@pytest.mark.slow
+def test_a_project_can_replace_a_built_in_registration_of_an_exception():
+    program = """
+from django_durable import register_exception
+
+register_exception("multidict._multidict:CIMultiDictProxy", repr, eval)
+
+from django_durable.payloads import error_state, errors
+
+assert error_state.REGISTERED["multidict._multidict:CIMultiDictProxy"].dump is repr
+"""
+    assert "payloads.third_party" in list_imported(program)
 
 
 @pytest.mark.slow

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from django_durable.payloads.supported_types import holds_frozendict
-from django_durable.runs.fingerprints import LENGTH, dump_call, hash_text, iter_secrets, normalize_call
+lazy from django_durable.runs.fingerprints import LENGTH, dump_call, hash_text, iter_secrets, normalize_call
 
 
 class CallSummary(NamedTuple):
