@@ -1,4 +1,8 @@
-"""Finds the command line with which this process can be started again."""
+"""Finds the command line with which this process can be started again.
+
+This is a guess from `sys.argv`, `sys.orig_argv` and the main module. If it is wrong, a child process misses
+what the project's own script sets up, and may fail to start.
+"""
 
 import os
 import sys

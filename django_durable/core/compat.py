@@ -419,7 +419,11 @@ def get_pool(connection: BaseDatabaseWrapper) -> Any:
 
 
 def find_raising_connection(error: BaseException) -> BaseDatabaseWrapper | None:
-    """Return the connection that raised one of Django's database errors. Only the traceback identifies it."""
+    """Return the connection that raised one of Django's database errors.
+
+    Only the traceback identifies it, so this is a guess from a local variable there. If that fails, another
+    database's error is judged as if it came from the run's own, and may use no attempt.
+    """
     for frame, _ in walk_tb(error.__traceback__):
         if frame.f_code is DatabaseErrorWrapper.__exit__.__code__:
             return getattr(frame.f_locals.get("self"), "wrapper", None)  # The frame may have been cleared.
@@ -605,7 +609,11 @@ def connect_first(signal: Signal, function: Callable[..., Any]) -> None:
 
 
 def is_only_receiver(signal: Signal, function: Callable[..., Any]) -> bool:
-    """Return whether a function that was connected without a `dispatch_uid` is a signal's only receiver."""
+    """Return whether a function that was connected without a `dispatch_uid` is a signal's only receiver.
+
+    This is a guess from the signal's list of receivers, and shows whether only Django's logging receives a
+    task signal. If it is wrong, a task's result is built needlessly, or a receiver misses the signal.
+    """
     # Each entry begins with a lookup key, which holds the id() of the receiver and of its sender.
     return [entry[0][0] for entry in signal.receivers] == [id(function)]
 

@@ -1,4 +1,8 @@
-"""Copes with the project's log handlers, which may fail or block on any of a worker's threads."""
+"""Copes with the project's log handlers, which may fail or block on any of a worker's threads.
+
+Whether a handler waits for a mail server is a guess from its class and filters. If that is wrong, a warning
+is missing or needless. A mail handler of another class also fails the worker's probe if it hangs.
+"""
 
 import logging
 import sys

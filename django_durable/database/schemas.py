@@ -2,6 +2,9 @@
 
 They would end up there if the tenant were lost on the way to a thread, or if it were deleted: both schemas
 are on the search path, and PostgreSQL silently skips one that doesn't exist.
+
+Whether a query uses a tenant's tables is a guess from the names and verbs in its SQL. A query that is missed
+can reach the public schema if the tenant is dropped during the run. A false match costs round trips.
 """
 
 import re

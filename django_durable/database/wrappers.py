@@ -1,6 +1,10 @@
 """Distinguishes the project's `connection.execute_wrapper()` functions and queries from the package's own.
 
 The package's queries are hidden from the wrappers that are installed by the hooks in DURABLE["CONTEXT"].
+
+Whether a query is the package's own is a guess from the caller's module and the start of the SQL. If that is
+wrong, a hook's wrapper sees one of the package's queries, or misses one of the project's. If the run has
+changed its role or search path, the query also uses the wrong one.
 """
 
 import inspect

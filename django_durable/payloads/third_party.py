@@ -2,6 +2,9 @@
 
 This module does not import those packages up front. A process that records such an error has already loaded
 its package.
+
+The class of a botocore error is a guess from the clients in `gc.get_objects()`. If that fails, the error
+comes back without its own class, so the code that handles it can take another path.
 """
 
 import gc

@@ -3,6 +3,9 @@
 A changed call can look like a new one, as when the function of an asyncio task is renamed. New calls
 therefore wait until all recorded calls have been replayed. Those can't depend on a new call, so if the replay
 stalls, the code has changed. Calls in `keyed()` blocks are exempt, because they may come in any order.
+
+A replay gets more time if `branches` guesses that a task will continue by itself. If that guess is wrong, a
+slow replay stops with CallLeftBehind, or a real mismatch is noticed late or missed.
 """
 
 import asyncio

@@ -4,6 +4,9 @@ Those tasks didn't see the error, but it may still have affected them. They may 
 failed task, for example, or read a flag that it set. So the retry can reach these calls late, or not at all.
 A replay therefore doesn't wait for them, and uses their records only if it makes the same calls. At a task's
 first difference, its remaining records are discarded.
+
+Whether the failure has affected a call is thus a guess from the call's arguments. If it is wrong, the retry
+keeps a call that it should repeat, or repeats finished work.
 """
 
 from collections import defaultdict

@@ -3,6 +3,9 @@
 Other runs may share the lock, so the task may be able to continue before any durable call has ended. Nothing
 tells a suspended run about that. The run therefore stays in its worker for a while, and is then woken at
 doubling intervals.
+
+`locks` has to guess which waits these are. If it is wrong, the run stays in its worker needlessly, or is
+suspended with a task that continues only when the run next wakes.
 """
 
 import json

@@ -2,6 +2,10 @@
 
 Other runs may share such a lock. Acquiring it isn't recorded, so it can hold up a replay, and can let a task
 continue although no durable call has ended.
+
+Whether a task waits for another run's lock, and whether its own run holds one, are guesses from method names,
+local variables and `gc.get_referents()`. If they are wrong, a replay may deliver results in another order
+(see docs/reference/asyncio.md), or `lock_waits` makes the wrong choice.
 """
 
 import asyncio

@@ -1,6 +1,10 @@
 """Tracks the asyncio tasks of an async workflow, and suspends the run.
 
 The run is suspended once all its unfinished durable calls are waiting.
+
+Whether a `TaskGroup` is cancelling a task that is just one durable call is a guess from the caller's module
+and the coroutine's name. If that is missed, the step's result is discarded, so a retry repeats it. After a
+failure, a task's cleanup may be cancelled early if `branches` wrongly guesses that it won't continue.
 """
 
 import asyncio

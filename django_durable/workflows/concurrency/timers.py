@@ -7,6 +7,9 @@ suspended, so that it keeps its deadline.
 Timers take no step numbers, so they change neither the ids of children nor idempotency keys. A timer is
 identified by its position between two durable calls of its asyncio task, and by the line that starts it. If
 that line has moved, it is recognized by its duration.
+
+Both ways of finding a timer's record are guesses, and the first uses the line's offset in its function. If
+they are wrong, the timer starts over, or gets the record of another.
 """
 
 import asyncio

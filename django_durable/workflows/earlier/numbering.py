@@ -2,6 +2,9 @@
 
 Those of early releases give each asyncio task a range of numbers. Those that were recorded on Python 3.11
 have a task for each `asyncio.wait_for()`.
+
+Which call belongs to such a task is a guess from the `wait_for()` calls on the stack and the names of their
+coroutines. If that is wrong, a task misses its records, which stops the run, or gets those of another task.
 """
 
 import hashlib

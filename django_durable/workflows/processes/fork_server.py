@@ -7,6 +7,10 @@ that, started as a new interpreter. The fork server of `multiprocessing` isn't u
 need it, and it doesn't work in the daemon processes of some web servers.
 
 These processes survive SIGTERM, so that calls can finish during a shutdown. They exit with the worker.
+
+Whether a forked process needs one of the project's threads is a guess from their names and stacks. If a
+thread is missed, work that is handed to it is lost without a warning. A false match costs a warning and a new
+interpreter.
 """
 
 import atexit

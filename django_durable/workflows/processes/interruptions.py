@@ -1,4 +1,8 @@
-"""Raises an exception in the synchronous code of a task process, at a soft timeout or a termination."""
+"""Raises an exception in the synchronous code of a task process, at a soft timeout or a termination.
+
+Whether `atomic()` is beginning or ending a transaction at that moment is a guess from the stack. If that is
+missed, the exception can leave autocommit off. After a false match, it is up to half a second late.
+"""
 
 import signal
 import sys

@@ -1,4 +1,7 @@
-"""Finds the line of the project's code that an error or a warning should name."""
+"""Finds the line of the project's code that an error or a warning should name.
+
+Which frames are the project's is a guess from their paths. If that is wrong, a report names the wrong line.
+"""
 
 import asyncio
 import inspect

@@ -2,6 +2,10 @@
 
 The answer decides whether `event_loop` records a timer of `call_later()` or `call_at()`, so changing it
 changes how stored runs are replayed. To adjust a warning, change `lines` instead.
+
+The answer is a guess from the caller's package and path. If the project's timer is taken for a library's, it
+isn't recorded, so each replay starts it again. If a library's is taken for the project's, it is recorded, and
+fires in a replay before the library's deadline.
 """
 
 import sysconfig

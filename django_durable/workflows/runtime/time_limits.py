@@ -1,7 +1,7 @@
 """Recognizes the time limits of tenacity, backoff and anyio on the stack, so that `guards` can warn.
 
-These libraries read the clock, which a replay doesn't reproduce. If one of them renames something that this
-module looks for, only the warning is lost.
+These libraries read the clock, which a replay doesn't reproduce. Their limits are guessed from their local
+variables. If that is wrong, as after a library renames something, a warning is missing or needless.
 """
 
 import sys
