@@ -5,14 +5,14 @@ in the run's *history*. To continue a run, a worker calls the function again fro
 that has a record returns it, and the first one without a record executes. To wait for long, a call raises
 Suspended, which ends the function and frees the worker's slot. A task has no history, and is simply called.
 
-Begin with `Runner.execute()` in `runner`, which names these stages:
+Begin with `Runner.execute()` in `runner`, which goes through these stages:
 
     admit      A run that has crashed too often is quarantined instead.
     read       `replay.history` reads the history, if there is one.
     choose     `modes` picks a `Body` for the task or workflow, and gives it a `WorkflowContext`.
     call       The body decodes the arguments and calls the function.
-    conclude   A result completes the run. `outcome` turns an exception into a suspension, a retry, a failure
-               or another call, and asks `faults` who is to blame.
+    end        A result completes the run. `outcome.handle_error()` turns an exception into a suspension, a
+               retry, a failure or another call, and asks `faults` who is to blame.
     store      The outcome goes to the writer (`runs.writer`), after the run's other writes.
 
 A step that the function calls takes this path, and the other durable calls in `calls/` take a similar one:

@@ -1,1 +1,1 @@
-"""Runtime support for workflow functions: their context, their threads and their asyncio tasks."""
+"""Runtime support for workflow functions: their context, their driver, their threads and their checks."""

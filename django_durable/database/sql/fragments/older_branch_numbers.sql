@@ -1,8 +1,8 @@
 -- Find the step numbers of async branches to keep when the history of the runs in `given` is cut at a step of the body.
 -- A branch is kept if its first checkpoint began before that step. A cut at step 1, or at a step of a branch, keeps
 -- none.
--- This applies to runs that use OldNumbers (workflows/replay/legacy.py): each branch has 1,000 numbers, starting at
--- 1,001,000, and each number from 2^30 up is a range by itself.
+-- This applies to runs that use OldNumbers (workflows/earlier/numbering.py): each branch has 1,000 numbers,
+-- starting at 1,001,000, and each number from 2^30 up is a range by itself.
 older AS MATERIALIZED (
     SELECT given.id, min(place.first) AS first, min(place.last) AS last
     FROM given
