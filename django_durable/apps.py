@@ -114,9 +114,9 @@ def _find_declaration(name: str) -> Any:
         return change_runs.declaration
     if not uses_tasks():
         return None
-    from django_durable.tasks.execution import find_task
+    from django_durable.tasks.execution import import_declaration
 
-    return find_task(name)
+    return import_declaration(name)
 
 
 def _load_eager_mode(**_: Any) -> None:

@@ -71,7 +71,7 @@ class FrontReader:
         self._budget = 0  # groups that the next step of the walk may list
 
     def take_first(self, slots: int) -> list[Run] | None:
-        """Claim and return the queue's first runs if it has no limits. Return None if none were claimed."""
+        """Claim and return the queue's first runs if it has no limits. Return None if it needs a plan."""
         return self.claim.take_first(slots)
 
     def prefetch(self, slots: int) -> None:

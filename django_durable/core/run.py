@@ -277,7 +277,10 @@ class Deferred:
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """The outcome that tells the worker to suspend a run. The run is claimed again when `wait` ends."""
+    """The outcome that tells the worker to suspend a run.
+
+    Whatever ends `wait` sets the run's `wake_at`. Once that has passed, `Claim.add_woken()` claims it again.
+    """
 
     wait: Wait
     is_written: bool = False

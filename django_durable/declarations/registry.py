@@ -515,7 +515,8 @@ class Registry:
     def register_finder(self, find: Callable[[str], WorkflowDeclaration | None]) -> None:
         """Set the function that looks up a name which isn't registered yet.
 
-        `find` returns a declaration or None. For example, it imports a django.tasks task by its dotted path.
+        `find` returns a declaration or None. The one from `apps` imports a django.tasks task by its dotted
+        path, with `tasks.execution.import_declaration()`.
         """
         self._find = find
 

@@ -58,7 +58,7 @@ class NoWriter(Writer):
     Any write with an effect follows a lookup in the history, which has already ended the replay.
     """
 
-    has_own_thread = True
+    writes_in_background = True
 
     def submit(self, *receipts: Receipt) -> None:
         for receipt in receipts:

@@ -81,7 +81,7 @@ class Execution:
             self.run = self.run._replace(was_interrupted=True)
         started_at = self.started_at or self.claimed_at  # A busy worker claims runs before it has slots.
         run = self.run._replace(started_us=self.run.started_us + int((started_at - self.claimed_at) * 1e6))
-        self.declaration = workflows.get(run.name)
+        self.declaration = workflows.get(run.name)  # This imports a task, the first time.
         body = create_body(self.declaration, run, history, host)
         context = body.context
         context.started_at = started_at

@@ -43,6 +43,7 @@ def create_body(
     context = (context_class or body_class.context_class)(run, history, host)
     context.is_task = issubclass(body_class, TaskBody)
     context.is_async = declaration.is_async
+    # Even a new async run needs this class, to note that its history has no tasks of `asyncio.wait_for()`.
     if declaration.is_async or (run.has_history and history.highest >= FIRST):
         context.numbering_class = CompatibleNumbering
     return body_class(context, declaration)

@@ -685,7 +685,7 @@ class TestAfterTheFunctionHasRaised:
         assert done == ["unlock"]
 
     def test_a_cleanup_that_waits_for_a_refused_call_does_not_hang(self, monkeypatch):
-        monkeypatch.setattr("django_durable.workflows.concurrency.tasks.MARGIN", 0.05)
+        monkeypatch.setattr("django_durable.workflows.concurrency.asyncio_tasks.MARGIN", 0.05)
 
         async def order():
             queue = asyncio.Queue()

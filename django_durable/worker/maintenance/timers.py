@@ -1,4 +1,4 @@
-"""Queues delayed and suspended runs when they are due, and cancels runs that have timed out or expired.
+"""Queues the runs that become due and can't be claimed directly, and cancels those that time out or expire.
 
 With `lookback=N`, a function finds only the runs that became due in the last N seconds, which lets PostgreSQL
 skip dead index entries. See `TimerCursors`.

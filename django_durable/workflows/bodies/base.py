@@ -13,7 +13,6 @@ from contextvars import Token
 from functools import partial
 from typing import Any
 
-from django_durable.core import compat
 from django_durable.core.run import Completed, Wait
 from django_durable.database.schemas import check_schema, load_tenant, run_tenant
 from django_durable.declarations.registry import Call, WorkflowDeclaration
@@ -43,6 +42,7 @@ from django_durable.workflows.runtime.refusals import (
     DatabaseSeal,
     check_unmasked,
 )
+from django_durable.workflows.runtime.threads import generator_closers
 from django_durable.workflows.state.rules import ALL_RULES
 
 
@@ -144,13 +144,11 @@ class Body:
 
     async def close_generators(self, error: BaseException) -> None:
         """Close the async generators of a function that has raised, so that they clean up within the run."""
-        before = asyncio.all_tasks()
-        traceback.clear_frames(error.__traceback__)
+        closing: list[asyncio.Task[Any]] = []
+        with generator_closers.set(closing):
+            traceback.clear_frames(error.__traceback__)
         await asyncio.sleep(0)  # Let the loop start the tasks that close them, in order.
-        own = (
-            task for task in asyncio.all_tasks() - before if task.get_context().get(run_here) is self.context
-        )
-        if closing := [task for task in own if compat.is_closing_generator(task.get_coro())]:
+        if closing:
             await asyncio.wait(closing)
 
     async def wait_for_leftovers(self) -> None:

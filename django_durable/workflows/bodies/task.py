@@ -1,10 +1,13 @@
-"""Calls a Django task, which has no history. Each attempt starts at its first line."""
+"""The body of a Django task, which has no history. Each attempt starts at its first line.
+
+`Body.call()` calls the wrapper that `tasks.execution.declare_task()` has made, and that calls the task.
+"""
 
 from functools import partial
 
 from django_durable.workflows.bodies.base import Body
 from django_durable.workflows.faults import Fault, blame
-from django_durable.workflows.runtime.context import running_workflow
+from django_durable.workflows.runtime.context import StepContext, running_workflow, step_here
 from django_durable.workflows.runtime.threads import in_thread
 from django_durable.workflows.state.rules import ALL_RULES
 
@@ -37,6 +40,12 @@ class TaskRetries(Body):
 
 
 class TaskBody(TaskRetries):
-    """A sync or async task. Its function is the wrapper from `tasks.execution`."""
+    """A sync or async task."""
 
     rules = ALL_RULES._replace(needs_steps=False, own_thread=False)
+
+    async def close_generators(self, error: BaseException) -> None:
+        run = self.context.run
+        # Their cleanup is the task's own code, whose calls aren't recorded.
+        with step_here.set(StepContext(run.id, None, run.name, run.attempt + 1)):
+            await super().close_generators(error)

@@ -18,12 +18,12 @@ class WorkflowBody(Body):
         if context.activity.unawaited:
             check_awaited(context, has_ended=True)
         if error is None:
-            context.journal.await_children()
+            context.journal.wait_for_child_inserts()
             if context.history:
                 context.fit.check_end()
             return
         if not (isinstance(error, Suspended) and error.wait.is_sleep):
-            context.journal.await_writes()
+            context.journal.wait_for_writes()
         ending = context.stop.reason or unwrap_control_flow(error)
         if isinstance(ending, Snooze) and context.journal.calls and context.rules.needs_steps:
             # Every replay would get the same recorded results, and snooze again.

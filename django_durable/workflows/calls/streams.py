@@ -15,7 +15,7 @@ from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import POLL_BACKOFF, wait_for
 from django_durable.workflows.calls.task_effects import TaskEffects
-from django_durable.workflows.replay.records import DurableCall, Operation, Pause, at_once
+from django_durable.workflows.replay.records import DurableCall, Operation, ShortSleep, at_once
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current_task_run,
@@ -107,9 +107,9 @@ def _wait_for_page(last: StreamPage, key: str) -> Operation:
         page = read_page(last.run, key, last.position)
         return page if page.values or page.ended else Wait()
 
-    # Pause between pages, so that a fast stream is read many values at a time.
+    # ShortSleep between pages, so that a fast stream is read many values at a time.
     if last.values and len(last.values) < BATCH:
-        yield Pause(POLL_BACKOFF.first)
+        yield ShortSleep(POLL_BACKOFF.first)
     return (yield from wait_for(None, poll, None))
 
 

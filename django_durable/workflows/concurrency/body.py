@@ -11,11 +11,11 @@ from django_durable.core.run import Wait, from_microseconds
 from django_durable.exceptions import ContinuedAsNew, Suspended
 from django_durable.workflows.bodies.workflow import WorkflowBody
 from django_durable.workflows.calls.abandoned_children import drop_lost_children
+from django_durable.workflows.concurrency.asyncio_tasks import tasks_as_branches
 from django_durable.workflows.concurrency.context import AsyncContext
 from django_durable.workflows.concurrency.event_loop import OwnLoopNeeded, WorkflowLoop
 from django_durable.workflows.concurrency.lock_waits import schedule_wake
 from django_durable.workflows.concurrency.state import function_here
-from django_durable.workflows.concurrency.tasks import tasks_as_branches
 from django_durable.workflows.replay.records import ReplayNeeded
 from django_durable.workflows.runtime import threads
 from django_durable.workflows.state.rules import ALL_RULES

@@ -1,7 +1,7 @@
 """Tracks the asyncio tasks ("branches") of an async workflow, and what they are waiting for.
 
 Whether a task will continue by itself is a guess from the name and module of the function that it awaits. If
-that is wrong, `fit` misjudges whether a replay has stalled, or `tasks` cancels a cleanup early.
+that is wrong, `fit` misjudges whether a replay has stalled, or `asyncio_tasks` cancels a cleanup early.
 """
 
 import asyncio

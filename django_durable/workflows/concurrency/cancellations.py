@@ -18,9 +18,9 @@ from django_durable.core.run import Awaited
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.writes import Change
+from django_durable.workflows.concurrency.asyncio_tasks import MARGIN, WorkflowTask
 from django_durable.workflows.concurrency.result_order import UNRECORDED
 from django_durable.workflows.concurrency.state import AsyncState
-from django_durable.workflows.concurrency.tasks import MARGIN, WorkflowTask
 from django_durable.workflows.replay.failures import Kind
 from django_durable.workflows.replay.fit import build_mismatch
 from django_durable.workflows.replay.records import Raised

@@ -9,10 +9,10 @@ from django_durable.declarations.registry import Call
 from django_durable.exceptions import GivenUp
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
-from django_durable.workflows.concurrency.driver import begin_call
+from django_durable.workflows.concurrency.asyncio_tasks import WorkflowTask
+from django_durable.workflows.concurrency.driver import begin_async_call
 from django_durable.workflows.concurrency.state import AsyncState
 from django_durable.workflows.concurrency.steps import execute_on_loop
-from django_durable.workflows.concurrency.tasks import WorkflowTask
 from django_durable.workflows.replay.numbering import get_call_key, get_record_key
 from django_durable.workflows.replay.records import (
     CallRequest,
@@ -53,7 +53,7 @@ class AsyncContext(AsyncState):
             raise GivenUp(f"call {number} of run {self.run.id!r} was given up")
 
     def begin_async(self, request: CallRequest) -> Coroutine[Any, Any, Any]:
-        return begin_call(self, request)
+        return begin_async_call(self, request)
 
     def begin_step(self, call: NewStep) -> DurableCall:
         if isinstance(call, RecordedStepCall) and call.may_run_on_loop:
@@ -119,5 +119,5 @@ class AsyncContext(AsyncState):
     def forget_end(self, numbers: Sequence[int]) -> None:
         self.deliveries.forget(numbers)
 
-    def end_tasks(self) -> None:
+    def end_asyncio_tasks(self) -> None:
         self.branches.check_end()

@@ -12,7 +12,7 @@ from django_durable import exceptions
 from django_durable.core.run import Wait
 from django_durable.payloads.lazy_instances import seal_here, unsealed
 from django_durable.runs.checkpoints import StepNumber
-from django_durable.workflows.concurrency import tasks
+from django_durable.workflows.concurrency import asyncio_tasks
 from django_durable.workflows.concurrency.cancellations import AsyncCall, CallCancellation
 from django_durable.workflows.concurrency.result_order import UNRECORDED
 from django_durable.workflows.concurrency.state import AsyncState, function_here
@@ -55,17 +55,17 @@ class WorkflowDriver(LoopDriver):
         context = self._context
         if isinstance(request, Commit):
             await wait_for_commit(request.receipt, cancellation.note)
-            return context.journal.await_commit(request.receipt)  # This raises if the write was rejected.
+            return context.journal.wait_for_receipt(request.receipt)  # This raises if the write was rejected.
         if context.numbering.has_tasks:
             context.deliveries.let_others_pass()
         if isinstance(request, AwaitResult):
             return await watch(context, request)
         if isinstance(request, Wait):
-            return await tasks.suspend_or_linger(context, request)
+            return await asyncio_tasks.suspend_or_linger(context, request)
         return await super().answer(request, cancellation)
 
 
-def begin_call(context: AsyncState, request: CallRequest) -> Coroutine[Any, Any, Any]:
+def begin_async_call(context: AsyncState, request: CallRequest) -> Coroutine[Any, Any, Any]:
     """Number a call now, not when it is awaited, so that concurrent calls are numbered in source order."""
     call, begin, arguments, is_awaited, instead = request
     if not is_awaited:
@@ -101,7 +101,7 @@ async def _refuse(context: AsyncState, call: str) -> None:
     """Cancel a call that begins after the workflow function has raised, as when a task gets a semaphore."""
     if context.rules.warnings and not context.branches.has_refused:
         warn_once(context.run, "call_after_failure", AFTER_FAILURE, call)
-    tasks.watch_cleanup(context.branches)
+    asyncio_tasks.watch_cleanup(context.branches)
     await asyncio.sleep(0)  # A task that has made calls is about to be cancelled, and may then clean up.
     raise asyncio.CancelledError
 
@@ -113,7 +113,7 @@ def _raising(error: BaseException) -> Operation:
 
 async def _adrive(context: AsyncState, begun: DurableCall, call: AsyncCall | None) -> Any:
     """Run a durable call of an async workflow."""
-    # `tasks.py` recognizes this coroutine by its name when a task is cancelled, so rename it there too.
+    # `WorkflowTask` recognizes this coroutine by its name when it is cancelled, so rename it there too.
     branches = context.branches
     if context.stop.has_raised and call is not None and not _may_clean_up(context):
         await _refuse(context, call.title)
@@ -135,7 +135,7 @@ async def _adrive(context: AsyncState, begun: DurableCall, call: AsyncCall | Non
         )
     except EndOfHistory:
         while not context.stop.has_returned:  # Wait for the other branches to reach the end of their history.
-            await tasks.suspend_or_linger(context, Wait())
+            await asyncio_tasks.suspend_or_linger(context, Wait())
         raise asyncio.CancelledError from None  # No suspension will come to end this task.
     except BaseException as error:
         if isinstance(error, asyncio.CancelledError) and branches.left_for is not None:
@@ -150,7 +150,7 @@ async def _adrive(context: AsyncState, begun: DurableCall, call: AsyncCall | Non
         seal_here.reset(seal)
         branches.running -= 1
         if branches.waits:
-            tasks.suspend_soon(context)
+            asyncio_tasks.suspend_soon(context)
 
 
 async def _adrive_or_give_up(context: AsyncState, begun: DurableCall, call: AsyncCall) -> Any:

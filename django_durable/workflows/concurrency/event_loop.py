@@ -18,9 +18,9 @@ from asgiref.sync import async_to_sync
 from django_durable.core import compat
 from django_durable.core.log_handlers import print_failure
 from django_durable.core.own_threads import OwnThread
+from django_durable.workflows.concurrency.asyncio_tasks import CountingTaskFactory, Work, create_task
 from django_durable.workflows.concurrency.branches import OrderedFuture
 from django_durable.workflows.concurrency.state import function_here
-from django_durable.workflows.concurrency.tasks import CountingTaskFactory, Work, create_task
 from django_durable.workflows.concurrency.timers import describe_site
 from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.runtime import guards

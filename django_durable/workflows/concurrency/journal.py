@@ -25,7 +25,7 @@ class AsyncJournal(Journal):
         self.orders_commits = True
 
     def record(self, *writes: Checkpoint | Children, is_last: bool = False) -> None:
-        self.await_commit(self._submit_records(writes, is_last=is_last))
+        self.wait_for_receipt(self._submit_records(writes, is_last=is_last))
 
     def record_step(self, checkpoint: Checkpoint) -> Receipt:
         return self._submit_records([checkpoint], is_last=False)
@@ -40,7 +40,7 @@ class AsyncJournal(Journal):
     async def commit_from_loop(self, change: Change) -> None:
         """Commit a write from the event loop. Don't cancel this."""
         receipt = Receipt(change, is_awaited=True)
-        if self.host.writer.has_own_thread:
+        if self.host.writer.writes_in_background:
             self._submit(receipt)
             loop = asyncio.get_running_loop()
             committed = asyncio.Event()
@@ -49,7 +49,7 @@ class AsyncJournal(Journal):
         else:
             with unsealed():
                 await sync_to_async(self._submit)(receipt)
-        self.await_commit(receipt)
+        self.wait_for_receipt(receipt)
 
     def _submit(self, *receipts: Receipt) -> None:
         if self._commit_order is not None:

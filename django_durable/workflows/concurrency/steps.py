@@ -4,9 +4,9 @@ from typing import Any, cast
 
 from django_durable.core.run import Wait
 from django_durable.payloads import serializer
+from django_durable.workflows.concurrency.asyncio_tasks import suspend_or_linger
 from django_durable.workflows.concurrency.driver import WorkflowDriver
 from django_durable.workflows.concurrency.state import AsyncState
-from django_durable.workflows.concurrency.tasks import suspend_or_linger
 from django_durable.workflows.runtime.gate import pass_gate
 from django_durable.workflows.runtime.threads import Cancellation, await_uncancellable, wait_for_commit
 from django_durable.workflows.steps.call import RecordedStepCall
@@ -24,12 +24,12 @@ async def execute_on_loop(context: AsyncState, call: RecordedStepCall, cancellat
     call.restart_clock()
     value, error = await call.attempt_async()
     is_light = error is None and serializer.is_plain(value, context.run.serialization)
-    if not (is_light and context.host.writer.has_own_thread):
+    if not (is_light and context.host.writer.writes_in_background):
         rest = call.execute((value, error))
         return await WorkflowDriver(context).drive(rest, cancellation, has_succeeded=error is None)
     result = call.finish(value, None)
     call.hand_back()
     if call.receipt is not None:
         await wait_for_commit(call.receipt, cancellation.note)
-        context.journal.await_commit(call.receipt)
+        context.journal.wait_for_receipt(call.receipt)
     return result

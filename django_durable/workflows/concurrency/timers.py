@@ -281,7 +281,7 @@ class Timers:
         if keys and not journal.stop.is_ending:
             # Outside a worker, the write may have to wait for the very step that the timer is to cancel.
             # It still comes before all later writes, because they use the same thread.
-            self._is_recording = journal.host.writer.has_own_thread
+            self._is_recording = journal.host.writer.writes_in_background
             self._branches.start_background(self._commit(self._build_change(keys)))
         self._schedule()
 

@@ -17,8 +17,8 @@ from django_durable.runs.checkpoints import Checkpoint
 from django_durable.workflows.calls import results
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.calls.suspension import LINGER, SuspensionDelay, get_poll_interval
+from django_durable.workflows.concurrency.asyncio_tasks import suspend_soon
 from django_durable.workflows.concurrency.state import AsyncState
-from django_durable.workflows.concurrency.tasks import suspend_soon
 from django_durable.workflows.replay.records import AwaitResult, Raised
 from django_durable.workflows.runtime.threads import Cancellation, in_thread_to_completion, wait_uncancellable
 

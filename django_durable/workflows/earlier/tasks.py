@@ -8,6 +8,7 @@ import json
 from collections import Counter
 from collections.abc import Iterator
 from functools import cached_property
+from typing import Any
 
 from django_durable.core.headers import RESTARTS_HEADER
 from django_durable.core.record_names import (
@@ -70,10 +71,7 @@ class EarlierCalls:
     def __init__(self, history: History, using: str) -> None:
         self._using = using
         self._rows = [row for _, row in sorted(history.items()) if row.error is None]
-        # A retry that made other calls has moved the records of earlier attempts into a single one.
-        row = history.earlier_calls
-        output = row and (row if row.later is None else row.later()).output
-        self._set_aside = json.loads(output or '{"calls": [], "runs": {}}')
+        self._earlier_calls = history.earlier_calls
         self._seen: Counter[str] = Counter()
 
     def find_run(self, name: str, call: str) -> str | None:
@@ -101,6 +99,13 @@ class EarlierCalls:
         seen = self._seen if seen is None else seen
         seen[fingerprint] += 1
         return fingerprint if seen[fingerprint] == 1 else f"{fingerprint}.{seen[fingerprint]}"
+
+    @cached_property
+    def _set_aside(self) -> Any:
+        """The calls of earlier attempts, which a retry that made others has moved into one record."""
+        row = self._earlier_calls
+        output = row and (row if row.later is None else row.later()).output
+        return json.loads(output or '{"calls": [], "runs": {}}')
 
     @cached_property
     def _effects(self) -> set[str]:

@@ -1,10 +1,10 @@
 """Defines the forms that a durable call can take, and replays a call from its checkpoint.
 
-In general, a durable call is a generator (`Operation`) that yields what it is waiting for: `Pause` (a short
-delay), `Wait` (the run may be suspended), `AwaitAttempt` (an attempt of an async step) or `Commit` (a
-checkpoint of an async workflow). After each yield, it must check again whether the wait is over. It returns
-the call's value, or a `Raised` tuple holding the call's exception. In an async workflow with several tasks,
-it may also end by yielding an `AwaitResult`.
+In general, a durable call is a generator (`Operation`) that yields what it is waiting for: `ShortSleep`,
+`Wait` (the run may be suspended), `AwaitAttempt` (an attempt of an async step) or `Commit` (a checkpoint of
+an async workflow). After each yield, it must check again whether the wait is over. It returns the call's
+value, or a `Raised` tuple holding the call's exception. In an async workflow with several tasks, it may also
+end by yielding an `AwaitResult`.
 
 `OnLoop`, `NonBlocking` and `FromRecord` are shortcuts, which save an async workflow the trip to a thread.
 """
@@ -25,7 +25,7 @@ from django_durable.runs.writes import Receipt
 UNCHANGING = frozenset({type(None), bool, int, float, str})
 
 
-class Pause(NamedTuple):
+class ShortSleep(NamedTuple):
     """A request to sleep briefly during a durable call, without suspending the run or freeing its slot."""
 
     seconds: float
@@ -77,7 +77,7 @@ class FromRecord(NamedTuple):
     recorded: StoredCheckpoint
 
 
-Operation = Generator[Pause | Wait | AwaitAttempt | Commit | AwaitResult, Any, Any]
+Operation = Generator[ShortSleep | Wait | AwaitAttempt | Commit | AwaitResult, Any, Any]
 DurableCall = Operation | NonBlocking | OnLoop | FromRecord
 
 

@@ -11,7 +11,7 @@ from collections import deque
 from collections.abc import Callable, Collection, Coroutine
 from concurrent.futures import Future
 from contextlib import AbstractContextManager, nullcontext, suppress
-from contextvars import copy_context
+from contextvars import ContextVar, copy_context
 from functools import partial
 from typing import Any
 from weakref import WeakKeyDictionary, ref
@@ -35,6 +35,9 @@ STILL_ON_THREAD = (
 )
 
 OnCancel = Callable[[asyncio.CancelledError], None]
+
+# The loop's task factory adds the tasks that close the async generators which were dropped in this context.
+generator_closers: ContextVar[list[asyncio.Task[Any]] | None] = ContextVar("durable_closers", default=None)
 
 logger = logging.getLogger("django_durable.bodies")
 

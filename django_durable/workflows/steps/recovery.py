@@ -8,7 +8,7 @@ from django_durable.database.retry import UserCodeRetries, wait_out_shortage
 from django_durable.exceptions import WorkerStopping
 from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.faults import Fault, Verdict
-from django_durable.workflows.replay.records import Operation, Pause
+from django_durable.workflows.replay.records import Operation, ShortSleep
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.steps.at_most_once import refuse_repeat
 from django_durable.workflows.steps.limits import check_run
@@ -32,7 +32,7 @@ def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCode
     if delay is None:
         retries.conflicts = 0
         return False
-    yield Pause(delay)
+    yield ShortSleep(delay)
     return True
 
 
@@ -41,7 +41,7 @@ def _wait_out_outage(context: WorkflowContext, error: BaseException, retries: Us
     if delay is None:  # The code keeps causing the outage itself.
         check_run(context)
         return False
-    yield Pause(delay)
+    yield ShortSleep(delay)
     if classify_error(error) is ErrorKind.SERVER_FULL:
         add_headers(context, {})  # A full server still answers queries, so wait until a write succeeds.
     context.note_interruption()

@@ -28,8 +28,8 @@ from django.db.backends.signals import connection_created
 
 import django_durable
 from django_durable.core.own_threads import OwnThread
+from django_durable.workflows.concurrency.asyncio_tasks import create_task
 from django_durable.workflows.concurrency.event_loop import WorkflowLoop
-from django_durable.workflows.concurrency.tasks import create_task
 from tests.system.simulation.scheduler import Scheduler
 
 NOT_ENGINE = {"admin", "agents", "management", "migrations", "tasks", "templatetags", "testing"}

@@ -9,7 +9,7 @@ import pytest
 from django_durable import Status, arecv, asleep, retrieve, send, step, workflow
 from django_durable.testing import drain as drain_all
 from django_durable.testing import shift
-from django_durable.workflows.concurrency import tasks as tasks_module
+from django_durable.workflows.concurrency import asyncio_tasks as tasks_module
 from django_durable.workflows.runtime.loop_errors import ignore_control_flow
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]

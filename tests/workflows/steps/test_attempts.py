@@ -44,7 +44,7 @@ def test_the_attempt_count_of_a_step_survives_worker_crashes(drain, monkeypatch,
     run = body.enqueue()
     for _ in range(3):
         with monkeypatch.context() as patched:
-            patched.setattr(call, "Pause", die)
+            patched.setattr(call, "ShortSleep", die)
             execute_claimed(*claim_ready())
         recover_all()
     drain()

@@ -34,6 +34,7 @@ from django_durable.workflows.replay.numbering import TaskScope, scope_here
 from django_durable.workflows.runtime import gate, guards, refusals
 from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, step_here
 from django_durable.workflows.runtime.lines import find_project_line
+from django_durable.workflows.runtime.threads import generator_closers
 from django_durable.workflows.state.stop import CHECK_INTERVAL
 
 Work = Coroutine[Any, Any, Any]
@@ -177,7 +178,10 @@ class CountingTaskFactory:
         run = current_workflow()
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or not isinstance(run, AsyncState):
-            return self._factory(loop, work, **options)
+            task = self._factory(loop, work, **options)
+            if (closers := generator_closers.get()) is not None and compat.is_closing_generator(work):
+                closers.append(task)
+            return task
         run.branches.may_race = True
         guards.warn_about_retry_limit(run)  # The task's own stack won't show the retry loop.
         # Identify the task now, because tasks may reach their first calls in any order.
