@@ -9,17 +9,11 @@ import time
 from collections import defaultdict
 
 from django_durable import exceptions
-from django_durable.core.run import (
-    Deferred,
-    Outcome,
-    Run,
-)
+from django_durable.core.run import Deferred, Outcome, Run
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
 from django_durable.runs.stops import HELD, build_stop
-from django_durable.workflows.faults import (
-    has_had_effects,
-)
+from django_durable.workflows.faults import has_had_effects
 
 DEFERRALS_PER_SECOND = 50
 SHORTEST_DEFERRAL = 5.0

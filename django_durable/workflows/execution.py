@@ -6,18 +6,12 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from django_durable.core.run import (
-    Failed,
-    NoLongerOwned,
-    Outcome,
-    Run,
-)
+from django_durable.core.run import Failed, NoLongerOwned, Outcome, Run
 from django_durable.database.retry import UserCodeRetries
 from django_durable.declarations.registry import WorkflowDeclaration, workflows
 from django_durable.exceptions import Superseded
 from django_durable.instrumentation import Span, get_sentry_scope, report, use_sentry_scope
 from django_durable.runs.history import History
-from django_durable.workflows import undo  # noqa: F401 (Every worker knows this built-in workflow.)
 from django_durable.workflows.bodies.base import Body
 from django_durable.workflows.modes import create_body
 from django_durable.workflows.runtime.context import WorkflowContext

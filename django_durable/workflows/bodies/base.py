@@ -16,11 +16,7 @@ from typing import Any
 from django_durable.core.run import Completed, Wait
 from django_durable.database.schemas import check_schema, load_tenant, run_tenant
 from django_durable.declarations.registry import Call, WorkflowDeclaration
-from django_durable.exceptions import (
-    ArgumentMismatch,
-    ControlFlow,
-    DeadlinePassed,
-)
+from django_durable.exceptions import ArgumentMismatch, ControlFlow, DeadlinePassed
 from django_durable.payloads import serializer
 from django_durable.payloads.lazy_instances import Reference, Seal, loader_here, owner_here, seal_here
 from django_durable.payloads.masks import MaskedErrors, masked_errors
@@ -38,10 +34,7 @@ from django_durable.workflows.runtime.current import run_here
 from django_durable.workflows.runtime.hooks import observers
 from django_durable.workflows.runtime.lines import main_task
 from django_durable.workflows.runtime.loop_errors import ignore_control_flow
-from django_durable.workflows.runtime.refusals import (
-    DatabaseSeal,
-    check_unmasked,
-)
+from django_durable.workflows.runtime.refusals import DatabaseSeal, check_unmasked
 from django_durable.workflows.runtime.threads import generator_closers
 from django_durable.workflows.state.rules import ALL_RULES
 

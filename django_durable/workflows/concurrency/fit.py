@@ -19,12 +19,7 @@ from django_durable.workflows.concurrency.branches import Branches
 from django_durable.workflows.concurrency.kept_calls import KeptCalls
 from django_durable.workflows.concurrency.result_order import ResultOrder
 from django_durable.workflows.replay.fit import Fit
-from django_durable.workflows.replay.numbering import (
-    Branch,
-    Numbering,
-    get_branch_name,
-    is_keyed,
-)
+from django_durable.workflows.replay.numbering import Branch, Numbering, get_branch_name, is_keyed
 from django_durable.workflows.state.activity import Activity
 from django_durable.workflows.state.journal import Journal
 from django_durable.workflows.state.rules import Rules
