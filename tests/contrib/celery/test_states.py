@@ -3,7 +3,7 @@
 import pytest
 from celery.exceptions import SoftTimeLimitExceeded
 from django.db import connection, transaction
-from kombu.exceptions import EncodeError
+from kombu.exceptions import DecodeError, EncodeError
 
 from django_durable import retrieve
 from django_durable.testing import drain
@@ -63,6 +63,6 @@ def test_an_update_that_a_soft_time_limit_interrupts_does_not_overwrite_the_fail
     start()
     result = translate.apply_async([str(tmp_path)], soft_time_limit=1)
     until(lambda: retrieve(result.id).status == "ERROR")
-    # Kombu wraps the exception if it arrives while the update is being serialized.
-    with pytest.raises((SoftTimeLimitExceeded, EncodeError), match="soft timeout"):
+    # Kombu wraps the exception if it arrives while a state is being encoded or decoded.
+    with pytest.raises((SoftTimeLimitExceeded, EncodeError, DecodeError), match="soft timeout"):
         result.get(LONGEST)
