@@ -121,7 +121,7 @@ def test_every_order_is_shipped_and_none_is_refunded(shop, change, first):
         worker.says(rf"workflow: \S+ {order} (suspended|failed)")
     assert worker.stop() == 0
     finish()
-    shop.worker()
+    shop.worker().says("has registered")  # Otherwise, result() may print that no worker is alive.
     shipped = shop.python(f"""
         from django_durable import control, retrieve
         from app.models import Parcel
