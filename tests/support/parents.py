@@ -50,10 +50,10 @@ def start_parent(way, child, size):
     ids = [f"child-{size}-{number}" for number in range(size)]
     children = [child.using(id=each) for each in ids]
 
-    async def wait_for_child_inserts():
+    async def await_children():
         return await way(children)
 
-    body = wait_for_child_inserts if way in ASYNC_WAYS else lambda: way(children)
+    body = await_children if way in ASYNC_WAYS else lambda: way(children)
     parent = workflow(name=f"parent-{size}")(body).enqueue()
     drain()
     return parent, ids

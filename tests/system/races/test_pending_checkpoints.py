@@ -58,7 +58,7 @@ class Slot:
             self.writer.tick()
         return future.result()
 
-    def wait_for_writes(self, count: int) -> None:
+    def await_writes(self, count: int) -> None:
         while self.writer.backlog < count:
             pass
 
@@ -139,7 +139,7 @@ def test_every_kind_of_durable_call_waits_for_the_previous_checkpoint(slot, call
 
 def test_the_last_checkpoint_and_the_outcome_are_one_transaction(slot, django_assert_num_queries):
     future = slot.begin(lambda: plain("done"))
-    slot.wait_for_writes(2)
+    slot.await_writes(2)
     assert future.result(LONGEST) == Completed('"done"')
     assert slot.told == []
     with django_assert_num_queries(1):
@@ -149,7 +149,7 @@ def test_the_last_checkpoint_and_the_outcome_are_one_transaction(slot, django_as
 
 def test_an_unwritten_checkpoint_and_outcome_are_discarded_if_another_worker_takes_over_the_run(slot):
     slot.begin(lambda: plain())
-    slot.wait_for_writes(2)
+    slot.await_writes(2)
     take_over()
     slot.writer.tick()
     assert (slot.told, status(), steps()) == ([False], Status.PENDING, [])
@@ -157,7 +157,7 @@ def test_an_unwritten_checkpoint_and_outcome_are_discarded_if_another_worker_tak
 
 def test_a_run_cancelled_before_its_last_step_and_outcome_are_written_stays_cancelled(slot):
     slot.begin(lambda: plain())
-    slot.wait_for_writes(2)
+    slot.await_writes(2)
     cancel()
     slot.writer.tick()
     assert (slot.told, status(), steps()) == ([False], Status.CANCELLED, [])
@@ -192,7 +192,7 @@ def test_a_workflow_that_catches_every_exception_runs_no_steps_after_another_wor
 
 def test_neither_the_last_checkpoint_nor_the_outcome_is_written_until_the_runs_row_is_unlocked(race, slot):
     slot.begin(lambda: plain())
-    slot.wait_for_writes(2)
+    slot.await_writes(2)
     with race.holding(lock, "w"):
         slot.writer.tick()
         assert (slot.told, steps()) == ([], [])
@@ -215,7 +215,7 @@ def test_an_automatic_retry_of_a_run_keeps_its_successful_step_and_discards_the_
 
 def test_a_run_fails_if_its_last_step_result_cannot_be_stored(slot):
     future = slot.begin(lambda: plain("fine"))
-    slot.wait_for_writes(2)
+    slot.await_writes(2)
     with fault("22000", times=100, verb="INSERT", table="durable_step_output"):
         slot.tick_until(future)
     assert (slot.told, status(), steps()) == ([True], Status.ERROR, [])
@@ -234,7 +234,7 @@ def test_a_run_fails_if_a_step_result_cannot_be_stored_even_if_the_workflow_catc
         return "caught"
 
     future = slot.begin(body)
-    slot.wait_for_writes(1)
+    slot.await_writes(1)
     with fault("22000", times=100, verb="INSERT", table="durable_step_output"):
         slot.tick_until(future)
     assert (status(), steps()) == (Status.ERROR, [])
