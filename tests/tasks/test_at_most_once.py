@@ -26,6 +26,7 @@ from django_durable.testing import advance, drain
 from django_durable.testing.draining import EndlessDrain
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.maintenance.timers import enqueue_delayed
+from django_durable.worker.pool.slots import Slots
 from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.admin.forms import open_form
 from tests.support.commands import command
@@ -340,6 +341,40 @@ def test_a_shutdown_between_the_mark_and_the_first_line_leaves_the_task_to_anoth
     finally:
         worker.stop()
     assert has_ended.wait(30)
+    monkeypatch.undo()
+    drain()
+    assert (run.result_now, work.starts) == ("done", 1)
+
+
+def test_a_task_that_notices_the_shutdown_before_its_worker_looks_is_left_to_another_worker(
+    enqueue_as, transactional_db, monkeypatch
+):
+    from django_durable.tasks import execution
+
+    reach, forget, has_noticed = execution.reach_first_line, Slots._forget, threading.Event()
+
+    def reach_late():
+        until(lambda: enclosing_workflow().stop.reason)
+        try:
+            reach()
+        finally:
+            has_noticed.set()
+
+    def forget_slowly(slots, executions):
+        runs = forget(slots, executions)
+        assert not runs or has_noticed.wait(30)
+        return runs
+
+    monkeypatch.setattr(execution, "reach_first_line", reach_late)
+    monkeypatch.setattr(Slots, "_forget", forget_slowly)
+    work = Work()
+    run = enqueue_as("once", work)
+    worker = BackgroundWorker(slots=1, shutdown_timeout=0, no_scheduler=True)
+    worker.start()
+    try:
+        until(lambda: "begun" in run.record.headers)
+    finally:
+        worker.stop()
     monkeypatch.undo()
     drain()
     assert (run.result_now, work.starts) == ("done", 1)
