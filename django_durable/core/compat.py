@@ -13,6 +13,7 @@ import asyncio
 import gc
 import logging
 import os
+import random
 import subprocess
 import sys
 import threading
@@ -33,6 +34,7 @@ from django.conf import settings
 from django.db import connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.models.deletion import Collector
+from django.db.models.lookups import Exact, In
 from django.db.utils import DatabaseErrorWrapper
 from django.dispatch import Signal
 from django.forms.renderers import get_default_renderer
@@ -43,7 +45,10 @@ from django.utils.autoreload import StatReloader
 lazy from psycopg.generators import execute
 
 MAX_DEPTH = 10  # how many frames or nested coroutines are inspected
-FUTURE = "concurrent.futures._base:Future"  # the name by which `core/observed_calls` finds that class
+# The names by which `core.observed_calls` finds a class and two functions
+FUTURE = "concurrent.futures._base:Future"
+LOAD_MODULE = "_frozen_importlib:_load_unlocked"
+FETCH_ROWS = "django.db.models.query:QuerySet._fetch_all"
 # The functions of `multiprocessing.pool` that call a job's function, its callbacks and its iterable, each
 # with the variable that holds the job's number.
 JOB_VARIABLES = {
@@ -123,6 +128,16 @@ def walk_stack(frame: FrameType | None) -> Iterator[FrameType]:
     while frame is not None:
         yield frame
         frame = frame.f_back
+
+
+def read_loaded_name(frame: FrameType) -> str:
+    """Given a frame of `LOAD_MODULE`, return the name of the module."""
+    return str(frame.f_locals["spec"].name)
+
+
+def is_shared_generator(value: object) -> bool:
+    """Return whether this is the generator behind the functions of the module `random`."""
+    return value is random._inst  # type: ignore[attr-defined]
 
 
 def default_to_empty_context(thread: Any) -> None:
@@ -267,11 +282,6 @@ def find_asyncio_caller(frame: FrameType | None) -> tuple[str, FrameType | None]
         elif not module.startswith("django_durable."):
             return function, each
     return function, None
-
-
-def is_called_by_wrap_future() -> bool:
-    """Return whether the caller's caller is `asyncio.wrap_future()`, which `run_in_executor()` uses too."""
-    return sys._getframe(2).f_code is asyncio.wrap_future.__code__
 
 
 def is_called_by_task_group() -> bool:
@@ -563,14 +573,43 @@ def read_refresh(frame: FrameType) -> tuple[models.Model, list[str]]:
     return instance, [each.attname for each in instance._meta.concrete_fields if each.attname not in skipped]
 
 
-def read_update(frame: FrameType) -> dict[str, Any]:
-    """Given the frame of a queryset's `update()`, return the new values."""
-    return dict(frame.f_locals["kwargs"])
+def read_update(frame: FrameType) -> tuple[Any, dict[str, Any]]:
+    """Given the frame of an `update()`, return its queryset and the new values."""
+    return frame.f_locals["self"], dict(frame.f_locals["kwargs"])
 
 
-def read_bulk_update(frame: FrameType) -> tuple[tuple[Any, ...], list[str]]:
-    """Given the frame of a `bulk_update()` that returns, return its instances and fields."""
-    return frame.f_locals["objs"], [each.attname for each in frame.f_locals["fields"]]
+def read_bulk_update(frame: FrameType) -> tuple[Any, tuple[Any, ...], list[str]]:
+    """Given the frame of a `bulk_update()` that returns, return its queryset, instances and fields."""
+    return frame.f_locals["self"], frame.f_locals["objs"], [each.attname for each in frame.f_locals["fields"]]
+
+
+def read_fetched(frame: FrameType) -> list[Any]:
+    """Given a frame of `FETCH_ROWS` that returns, return the queryset's results."""
+    rows: list[Any] = frame.f_locals["self"]._result_cache
+    return rows
+
+
+def is_in_bulk_update(frame: FrameType) -> bool:
+    return _is_called_by("QuerySet.bulk_update", frame)
+
+
+def is_update_by_orm(frame: FrameType | None) -> bool:
+    """In a database execute wrapper, return whether the statement is that of a `save()` or an `update()`."""
+    return _is_called_by("SQLUpdateCompiler.execute_sql", next(walk_stack_of_query(frame), None))
+
+
+def _is_called_by(qualname: str, frame: FrameType | None) -> bool:
+    return any(each.f_code.co_qualname == qualname for each in islice(walk_stack(frame), MAX_DEPTH))
+
+
+def list_filtered_keys(queryset: Any) -> list[Any] | None:
+    """Return the primary keys to which a queryset's filter confines it, or None if it names none."""
+    where = queryset.query.where
+    for lookup in where.children if where.connector == "AND" and not where.negated else ():
+        names_values = isinstance(lookup, Exact | In) and lookup.rhs_is_direct_value()
+        if names_values and getattr(lookup.lhs, "target", None) is queryset.model._meta.pk:
+            return [lookup.rhs] if isinstance(lookup, Exact) else [*lookup.rhs]
+    return None
 
 
 class QueryFeatures(NamedTuple):

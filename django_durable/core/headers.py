@@ -67,6 +67,8 @@ LOCK_WAIT_HEADER = "lock_wait"
 RETRY_HEADER = "retry_state"  # written when an async workflow fails: its `RetryState`
 # Written when a workflow fails: the successful calls that its retry must not repeat. A rewind removes it.
 FINISHED_HEADER = "finished_calls"
+# Written by `workflows.steps.changed_arguments`: the call that was refused. A rewind removes it.
+CHANGED_ARGUMENT_HEADER = "changed_argument"
 
 SHIFTED_HEADER = "shifted"  # written by `testing.shift()`: the seconds by which it has moved the run's times
 

@@ -11,6 +11,7 @@ from itertools import starmap
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from django_durable.core import formats
 from django_durable.core.headers import Headers
 
 
@@ -51,7 +52,7 @@ class Run(NamedTuple):
     has_history: bool
     executor: UUID | None = None  # the executor that claimed the run
     was_interrupted: bool = False  # whether an execution of the run has ever been cut off
-    is_lenient: bool = False  # whether it began before 0.12.0, and may finish without that version's rules
+    rules: int = formats.current()  # the format of the release whose rules it has
     was_woken: bool = False  # whether this claim has ended a wait
 
     @classmethod

@@ -5,11 +5,12 @@
 | a task, sync or async  | `bodies.task.TaskBody`         |
 | a sync workflow        | `bodies.workflow.WorkflowBody` |
 | an async workflow      | `concurrency.body`             |
-| from before 0.12.0     | `earlier.bodies`               |
+| from before 0.13.0     | `earlier.bodies`               |
 
 A dry run uses the same classes, with a context of its own. See `dry_run`.
 """
 
+from django_durable.core import formats
 from django_durable.core.run import Run
 from django_durable.declarations.registry import WorkflowDeclaration, workflows
 from django_durable.runs.history import History
@@ -24,7 +25,7 @@ from django_durable.workflows.state.host import Host
 
 
 def choose_body(declaration: WorkflowDeclaration, run: Run, history: History) -> type[Body]:
-    if run.is_lenient or (declaration.is_task and run.has_history):
+    if run.rules <= formats.FOUR_RULES or (declaration.is_task and run.has_history):
         return choose_earlier_body(declaration, run, history)
     if declaration.is_task:
         return TaskBody

@@ -250,11 +250,6 @@ def test_a_loop_can_tell_which_function_of_asyncio_has_called_it_and_from_where(
             found.append((function, caller and caller.f_code.co_name))
             return super().call_at(when, callback, *args, **options)
 
-        def create_future(self):
-            if compat.is_called_by_wrap_future():
-                found.append("thread")
-            return super().create_future()
-
     async def main():
         await asyncio.wait_for(asyncio.to_thread(int), 60)
         await asyncio.create_task(asyncio.sleep(0.001))
@@ -262,7 +257,7 @@ def test_a_loop_can_tell_which_function_of_asyncio_has_called_it_and_from_where(
         return found.copy()
 
     with asyncio.Runner(loop_factory=Loop) as runner:
-        assert runner.run(main()) == [("wait_for", "main"), "thread", ("sleep", None), ("", "main")]
+        assert runner.run(main()) == [("wait_for", "main"), ("sleep", None), ("", "main")]
 
 
 def test_the_call_stack_of_a_query_omits_the_frames_of_execute_wrappers(other):

@@ -8,7 +8,7 @@ import pytest
 from django.core.management import call_command
 from django.db import connection, connections, transaction
 
-from django_durable import arecv, control, recv, schedule, workflow
+from django_durable import arecv, control, recv, schedule, step, workflow
 from django_durable.database import notifications
 from django_durable.database.notifications import ANYTHING, READY, RUNS_AND_TIMERS, TIMERS
 from django_durable.models import Queue, Schedule
@@ -260,7 +260,7 @@ def test_enqueueing_a_failure_handler_notifies_once_if_notifications_are_enabled
 
     @workflow(on_failure=workflow(name="handler")(lambda run: None))
     def job():
-        received()
+        step(name="forget")(lambda: received())()
         raise ValueError
 
     run = job.using(expires_in=60).enqueue()

@@ -147,7 +147,7 @@ def locks():
 )
 def test_a_write_outside_a_step_is_reported_and_changes_nothing(body, is_strict):
     run = recorded(lambda: [first(), recv()])
-    WorkflowStatus.objects.update(is_strict=is_strict)
+    WorkflowStatus.objects.update(rules=None, is_strict=is_strict)
     deploy(body)
     before = list(Group.objects.values())
     with pytest.raises(CommandError, match=r"test_dry_run.py:\d+" if is_strict else "read-only"):
@@ -167,7 +167,7 @@ def test_a_dry_run_lets_a_lenient_run_read_outside_a_step_and_runs_no_commit_cal
         return Group.objects.count()
 
     run = recorded(lambda: first() and 0)
-    WorkflowStatus.objects.update(is_strict=False)
+    WorkflowStatus.objects.update(rules=None, is_strict=False)
     deploy(reads)
     with django_capture_on_commit_callbacks(execute=True):
         assert "1 of 1 calls replayed" in replay(run)
@@ -181,7 +181,7 @@ def test_a_write_outside_a_step_is_reported_in_an_async_workflow(is_strict, told
         await Group.objects.acreate(name=f"group {await Group.objects.acount()}")
 
     run = recorded(lambda: recv())
-    WorkflowStatus.objects.update(is_strict=is_strict)
+    WorkflowStatus.objects.update(rules=None, is_strict=is_strict)
     deploy(writes)
     with pytest.raises(CommandError, match=told):
         call_command("durable_replay", run.id)

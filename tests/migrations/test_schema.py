@@ -18,7 +18,7 @@ PAST_32_BITS = 2**31 - 8
 PAST_JAVASCRIPT = 2**53 - 2
 MAY_BE_SMALL = {  # what one workflow, one machine or a person counts
     "attempt", "attempts", "claims", "consumed_step", "format", "max_attempts", "parent_step", "pid", "priority", "rank",
-    "step", "slots", "async_slots",
+    "rules", "step", "slots", "async_slots",
     "concurrency", "worker_concurrency", "rate_limit", "partition_concurrency", "partition_worker_concurrency",
     "partition_rate_limit", "max_running", "max_starts",
 }  # fmt: skip

@@ -109,5 +109,5 @@ def read_request():
 
 def test_a_workflow_sees_the_same_masked_request_before_and_after_a_replay(db):
     read_request.enqueue()
-    advance(4000)
+    advance(4000, replay=False)
     assert seen == [f"{URL}?k={MASK}"] * 2

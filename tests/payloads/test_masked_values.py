@@ -121,7 +121,7 @@ def save_later(value):
     saved.append(value)
 
 
-def start(kind, handle):
+def start(kind, handle, replay=True):
     @workflow(name="masked.job")
     def job(*_):
         try:
@@ -130,7 +130,7 @@ def start(kind, handle):
             return handle(error)
 
     run = job.enqueue()
-    drain()
+    drain(replay=replay)
     return run
 
 
@@ -254,7 +254,7 @@ def test_a_failure_can_be_reported_before_and_after_a_wait(kind):
 
 @pytest.mark.parametrize("kind", ERRORS)
 def test_a_traceback_can_be_reported(kind):
-    run = start(kind, lambda error: save(traceback.format_exc()))
+    run = start(kind, lambda error: save(traceback.format_exc()), replay=False)
     assert (run.status, len(saved)) == (Status.SUCCESS, 1)
 
 

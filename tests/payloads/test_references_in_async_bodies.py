@@ -155,7 +155,7 @@ def test_a_sync_workflow_fetches_no_row_before_its_first_use(drain, entry):
 
     run = body.enqueue(entry)
     entry.delete()
-    drain()
+    drain(replay=False)
     assert run.record.status == Status.SUCCESS
     assert seen == [True]
 

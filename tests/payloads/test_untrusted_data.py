@@ -148,7 +148,7 @@ def test_an_unserializable_object_in_a_step_error_keeps_its_attributes_and_messa
             raise
 
     run = body.enqueue()
-    drain()
+    drain(replay=False)
     assert seen == [(7, True, False)]
     assert json.loads(run.record.error)["message"] == "order 7"
     with pytest.raises(Rejected) as raised:

@@ -74,7 +74,7 @@ def test_every_way_to_enqueue_stores_the_same_options(drain, door, inside):
             made.append(await door())
 
         (awaiting if is_async else blocking).enqueue()
-        drain()
+        drain(replay=False)
         (run,) = made
     else:
         run = async_to_sync(door)() if is_async else door()

@@ -47,14 +47,14 @@ def test_pausing_a_workflow_blocks_only_its_runs_and_preserves_their_order_and_d
     sync.enqueue("second")
     sync.using(priority=5).enqueue("urgent")
     other = echo.enqueue(1)
-    drain()
+    drain(replay=False)
     assert calls == []
     assert other.status == Status.SUCCESS
     assert [control.unpause_workflows("shop.sync") for _ in range(2)] == [1, 0]
-    drain()
+    drain(replay=False)
     assert calls == ["urgent", "first", "second"]
     shift(3600)
-    drain()
+    drain(replay=False)
     assert calls[-1] == "later"
 
 

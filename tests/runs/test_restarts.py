@@ -287,10 +287,10 @@ def test_one_command_retries_a_child_only_once(selection, monkeypatch):
     def with_a_quick_worker(chosen):
         for batch in batches(chosen):
             yield batch
-            drain()
+            drain(replay=False)
 
     parent.using(id="parent").enqueue()
-    drain()
+    drain(replay=False)
     batches = arguments.SelectedRuns.batches
     monkeypatch.setattr(arguments, "BATCH", 1)
     monkeypatch.setattr(arguments.SelectedRuns, "batches", with_a_quick_worker)

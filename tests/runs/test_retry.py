@@ -72,14 +72,14 @@ def again(request, drain):
     def again(body, shop, *args):
         by_itself = request.param == "by itself"
         run = body.using(max_attempts=2 if by_itself else 1).enqueue(*args)
-        drain()
+        drain(replay=False)
         assert run.status == (Status.DELAYED if by_itself else Status.ERROR)
         shop.broken.clear()
         if not by_itself:
             run.retry()
         for _ in range(3):
             end_delays()
-            drain()
+            drain(replay=False)
         return run
 
     return again

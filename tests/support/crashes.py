@@ -30,6 +30,6 @@ class DieOnce:
 
     def then_run(self, handle):
         """Drain, and check that the worker crashed on the way."""
-        drain()
+        drain(replay=False)  # The tests count the executions.
         assert not self.alive
         return handle

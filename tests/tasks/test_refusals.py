@@ -13,6 +13,8 @@ from django_durable.exceptions import NeedsWorkflow
 from django_durable.models import Message, WorkflowStatus
 from django_durable.testing import advance, drain, eager, shift
 from tests.support.child_processes import burst
+from tests.support.lenient_runs import make_lenient
+from tests.support.waiting import LONGEST
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
@@ -89,6 +91,14 @@ def test_the_retry_of_an_isolated_task_repeats_no_workflow_or_message(refused):
     burst()
     assert (run.status, run.record.attempt) == (Status.SUCCEEDED, 1)
     assert (WorkflowStatus.objects.filter(parent_id=run.id).count(), Message.objects.count()) == (1, 1)
+
+
+@commits
+@pytest.mark.slow
+def test_a_task_from_before_0_12_waits_without_its_slot(enqueue_task):
+    run = make_lenient(enqueue_task(lambda attempt: echo.enqueue(7).result(timeout=LONGEST)))
+    call_command("run_queues", "--burst", "--slots=1", "-v0")
+    assert run.result(timeout=0) == 7
 
 
 class TestCall:

@@ -14,6 +14,7 @@ from django.db import transaction
 
 from django_durable import aprogress, arecv, asleep, keyed, step, workflow, workflow_id
 from django_durable.exceptions import Suspended
+from django_durable.payloads.lazy_instances import unsealed
 from tests.testapp.models import Ledger
 
 LAST_TOPIC = "end"
@@ -29,6 +30,7 @@ class Entry(NamedTuple):
         return f"{self.label} {self.event}" + ("" if self.value is None else f" {self.value!r}")
 
 
+@unsealed()  # The workflow function notes what it sees.
 def append(journal, entry):
     """Add an entry with a single write, which outlasts a kill of the process."""
     with Path(journal).open("ab", buffering=0) as file:
@@ -130,7 +132,8 @@ class Execution:
 
     def __init__(self, journal):
         self.journal = journal
-        self.id = uuid4().hex[:8]
+        with unsealed():
+            self.id = uuid4().hex[:8]
         self.tasks = {}  # as an ordered set
         self.group_calls = {}  # the tasks that consist of one step, by label
         self.reactions = Counter()

@@ -106,7 +106,7 @@ def test_children_and_continuations_see_the_time_that_has_passed(sent):
         continue_as_new(began)
 
     daily.enqueue(now())
-    advance(3 * DAY)
+    advance(3 * DAY, replay=False)
     assert sent == [1, 2, 3]
 
 

@@ -44,7 +44,7 @@ class DrainTests(TestCase):
         answer = step(name="answer")(lambda: 42)
         run = workflow(name="ask")(lambda: answer()).enqueue()
         with CaptureQueriesContext(connection) as queries:
-            drain()
+            drain(replay=False)
         assert run.result() == 42
         assert len(queries) <= 28
 

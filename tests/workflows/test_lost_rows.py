@@ -37,11 +37,11 @@ def test_replays_see_the_same_primary_keys_after_model_arguments_are_deleted(is_
     run = workflow(async_body if is_async else body).enqueue(early, late)
     early.delete()
     for _ in range(messages):
-        drain()
+        drain(replay=False)
         send(run, None)
     Customer.objects.all().delete()
     assert control.replay(run.id).fits
-    drain()
+    drain(replay=False)
     assert run.status == Status.SUCCESS
     assert seen == [["lost", late.pk]] * (messages + 2)
 

@@ -219,7 +219,7 @@ class TestRunRetries:
 
         run = body.enqueue()
         for _ in range(5):
-            drain()
+            drain(replay=False)
             end_delays()
         assert len(tries) == 3
         assert run.record.attempt == 3
@@ -333,7 +333,7 @@ class TestSnoozeFailAndCancel:
                 raise again(timedelta(seconds=-0.2))
 
         run = workflow(max_attempts=2, backoff=lambda *_: 0)(lambda: call()).enqueue()
-        drain()
+        drain(replay=False)
         assert (run.status, len(tries)) == (Status.SUCCESS, 2)
 
     def test_raising_fail_ends_the_run_even_if_attempts_remain(self, drain):
@@ -451,11 +451,11 @@ class TestRunsThatCannotExecute:
 
         run = body.enqueue()
         WorkflowStatus.objects.filter(pk=run.id).update(claims=100)
-        drain()
+        drain(replay=False)
         assert (run.status, hits) == (Status.SUCCESS, [1])  # the 101st dispatch is the last allowed
         run = body.enqueue()
         WorkflowStatus.objects.filter(pk=run.id).update(claims=101)
-        drain()
+        drain(replay=False)
         assert (run.status, hits) == (Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, [1])
         with pytest.raises(WorkflowParked):
             run.result()

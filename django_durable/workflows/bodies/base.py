@@ -16,7 +16,8 @@ from typing import Any
 from django_durable.core.run import Completed, Wait
 from django_durable.database.schemas import check_schema, load_tenant, run_tenant
 from django_durable.declarations.registry import Call, WorkflowDeclaration
-from django_durable.exceptions import ArgumentMismatch, ControlFlow, DeadlinePassed
+from django_durable.exceptions import ArgumentMismatch, DeadlinePassed
+from django_durable.exceptions.groups import unwrap_control_flow
 from django_durable.payloads import serializer
 from django_durable.payloads.lazy_instances import Reference, Seal, loader_here, owner_here, seal_here
 from django_durable.payloads.masks import MaskedErrors, masked_errors
@@ -28,13 +29,14 @@ from django_durable.workflows.calls.handle import pass_followed_run
 from django_durable.workflows.follow_ups import bring_up_to_date, is_outdated
 from django_durable.workflows.instances.loading import RowLoader, look_up_all
 from django_durable.workflows.lost_rows import mark_lost_rows
-from django_durable.workflows.runtime import hosting, threads
+from django_durable.workflows.runtime import hosting, own_calls, threads
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.current import run_here
 from django_durable.workflows.runtime.hooks import observers
 from django_durable.workflows.runtime.lines import main_task
 from django_durable.workflows.runtime.loop_errors import ignore_control_flow
-from django_durable.workflows.runtime.refusals import DatabaseSeal, check_unmasked
+from django_durable.workflows.runtime.refusals import check_unmasked
+from django_durable.workflows.runtime.seals import DatabaseSeal, FullSeal
 from django_durable.workflows.runtime.threads import generator_closers
 from django_durable.workflows.state.rules import ALL_RULES
 
@@ -111,8 +113,15 @@ class Body:
     # The parts of a call that subclasses change
 
     def build_seal(self) -> Seal | None:
-        """Return what keeps the function from using the database, or None if it may."""
-        return DatabaseSeal(self.context) if self.context.rules.needs_steps else None
+        """Return what keeps the function from doing the work of a step, or None if it may."""
+        context = self.context
+        if not context.rules.needs_steps:
+            return None
+        if not context.rules.no_effects:
+            return DatabaseSeal(context)
+        context.seal = seal = FullSeal(context)
+        own_calls.watch(seal, self.declaration.function)
+        return seal
 
     def check_result(self, value: Any) -> Any:
         return check_unmasked(value) if masked_errors.get() else value
@@ -189,6 +198,8 @@ class Body:
         """Raise the run's reason to stop, such as Suspended, even if the function has caught it."""
         for token in self._tokens:
             token.var.reset(token)
+        if self.context.seal is not None:
+            self.context.seal.close()
         for observer in observers:
             observer.after_body(self.context, error)
         if error is not None:
@@ -234,14 +245,6 @@ class Body:
             self.declaration.check_call(args, kwargs)
         except TypeError as mismatch:
             raise ArgumentMismatch(str(mismatch)) from None
-
-
-def unwrap_control_flow(error: BaseException) -> BaseException:
-    """Unwrap an exception group that holds only one ControlFlow exception. Return other errors as is."""
-    inner = error
-    while isinstance(inner, BaseExceptionGroup) and len(inner.exceptions) == 1:
-        inner = inner.exceptions[0]
-    return inner if isinstance(inner, ControlFlow) else error
 
 
 async def _await_until(due: float, body: Awaitable[Any], workflow_id: str) -> Any:

@@ -2,16 +2,36 @@
 
 import traceback
 
+from django_durable.core.headers import TASK_HEADER
 from django_durable.exceptions import NeedsStep, Snooze, Suspended
+from django_durable.exceptions.groups import unwrap_control_flow
 from django_durable.runs.checkpoints import FailureOrigin, RetryState
-from django_durable.workflows.bodies.base import Body, unwrap_control_flow
+from django_durable.workflows.bodies.base import Body
+from django_durable.workflows.calls.task_effects import TaskEffects
 from django_durable.workflows.faults import find_mismatch, find_table_mismatch
 from django_durable.workflows.retries import prepare_retry
 from django_durable.workflows.runtime.refusals import check_awaited, refuse
+from django_durable.workflows.runtime.threads import in_thread
 
 
 class WorkflowBody(Body):
     """A sync workflow. `concurrency.body` has the subclass for an async one."""
+
+    def prepare(self) -> None:
+        super().prepare()
+        context = self.context
+        if self.was_task and (effects := TaskEffects.find_earlier(context)) is not None:
+            context.task_effects = effects
+            context.journal.batches_children = False
+
+    async def aprepare(self) -> None:
+        await (in_thread(self.prepare) if self.was_task else super().aprepare())
+
+    @property
+    def was_task(self) -> bool:
+        """Whether the run was enqueued before its function became a workflow, and hasn't restarted since."""
+        headers = self.context.run.headers
+        return TASK_HEADER in headers and not (self.declaration.is_task or headers.restarts)
 
     def check_end(self, error: BaseException | None) -> None:
         context = self.context

@@ -2,6 +2,8 @@
 
 A task has no history, so each of these gets an id that is the same in every attempt. The id is a hash of the
 call's arguments, of how many equal calls came before it, and of a random salt that is stored with the task.
+
+If the task is declared as a workflow later, its function makes the same calls, and finds them by those ids.
 """
 
 import json
@@ -15,6 +17,7 @@ from django.db import transaction
 from django.db.models.functions import Now
 
 from django_durable.core.record_names import SALT_STREAM, TASK_STEP
+from django_durable.database.retry import retry_on_outage
 from django_durable.declarations.registry import Call, workflows
 from django_durable.exceptions import NotSerializable
 from django_durable.models import StreamEntry
@@ -46,6 +49,17 @@ class TaskEffects:
             if context not in _by_execution:
                 _by_execution[context] = cls(context)
             return _by_execution[context]
+
+    @classmethod
+    def find_earlier(cls, context: WorkflowContext) -> TaskEffects | None:
+        """Return the effects of a run's attempts as a task, if it had any before it became a workflow."""
+        salts = StreamEntry.objects.using(context.using).filter(workflow_id=context.run.id, key=SALT_STREAM)
+        if (entry := retry_on_outage(salts.first, context.using)) is None:
+            return None
+        effects = cls(context)
+        effects._salt = serializer.decode(str(entry.value), entry.serialization)
+        effects._note_commit()
+        return effects
 
     def identify_runs(self, name: str, calls: Sequence[Call]) -> list[str]:
         """Return an id for the run of each of these calls of a workflow."""

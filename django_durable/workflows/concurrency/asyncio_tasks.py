@@ -31,7 +31,7 @@ from django_durable.workflows.concurrency.locks import list_lock_waits, select_s
 from django_durable.workflows.concurrency.state import AsyncState, function_here
 from django_durable.workflows.replay.failures import Kind
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
-from django_durable.workflows.runtime import gate, guards, refusals
+from django_durable.workflows.runtime import gate, refusals
 from django_durable.workflows.runtime.context import WorkflowContext, current_workflow, step_here
 from django_durable.workflows.runtime.lines import find_project_line
 from django_durable.workflows.runtime.threads import generator_closers
@@ -183,7 +183,6 @@ class CountingTaskFactory:
                 closers.append(task)
             return task
         run.branches.may_race = True
-        guards.warn_about_retry_limit(run)  # The task's own stack won't show the retry loop.
         # Identify the task now, because tasks may reach their first calls in any order.
         own = scope.numbering.start_task(scope, compat.get_coroutine_name(work))
         starter = scope.get_task_scope()

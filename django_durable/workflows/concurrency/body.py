@@ -18,13 +18,11 @@ from django_durable.workflows.concurrency.lock_waits import schedule_wake
 from django_durable.workflows.concurrency.state import function_here
 from django_durable.workflows.replay.records import ReplayNeeded
 from django_durable.workflows.runtime import threads
-from django_durable.workflows.state.rules import ALL_RULES
 
 
 class AsyncWorkflowBody(WorkflowBody):
     context_class = AsyncContext
     context: AsyncContext
-    rules = ALL_RULES._replace(own_thread=False)  # Its threads get a warning instead.
 
     async def aprepare(self) -> None:
         context = self.context

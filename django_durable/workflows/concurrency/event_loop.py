@@ -1,7 +1,7 @@
 """The event loop on which async workflows run. It reports what their functions ask of it.
 
-It hands their timers to the run, counts their callbacks so that the run knows when a function is idle, and
-warns if they use the network or a thread. For steps and all other code, it is an ordinary loop.
+It hands their timers to the run, and counts their callbacks so that the run knows when a function is idle.
+For steps and all other code, it is an ordinary loop.
 """
 
 import asyncio
@@ -23,7 +23,6 @@ from django_durable.workflows.concurrency.branches import OrderedFuture
 from django_durable.workflows.concurrency.state import function_here
 from django_durable.workflows.concurrency.timers import describe_site
 from django_durable.workflows.replay.numbering import scope_here
-from django_durable.workflows.runtime import guards
 from django_durable.workflows.runtime.own_code import is_own_code
 from django_durable.workflows.runtime.threads import TrackedThreads, wait_uncancellable
 
@@ -93,11 +92,9 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
         function, caller = compat.find_asyncio_caller(inspect.currentframe())
         # A library that calls this method itself, as anyio does, compares the deadline with the clock again.
         if not function and caller is not None and not is_own_code(caller):
-            guards.warn_about_deadline(run, caller)
             return super().call_at(when, callback, *args, context=context)
         if when - self.time() > LONGEST_TIMER:
             return super().call_at(when, callback, *args, context=context)
-        guards.warn_about_retry_limit(run)
         context = copy_context() if context is None else context
         site = describe_site(function, caller)
         return run.deliveries.timers.start(scope, site, when, partial(callback, *args), context)
@@ -106,30 +103,7 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
         run, scope = function_here.get(), scope_here.get()
         if run is None or scope is None:
             return super().create_future()
-        if compat.is_called_by_wrap_future():
-            guards.warn_about_thread(run)
         return OrderedFuture(scope.branch.name_next("future"), loop=self)
-
-    def add_reader(self, *args: Any) -> None:  # type: ignore[override]
-        _warn_about_input()
-        super().add_reader(*args)
-
-    async def sock_connect(self, sock: Any, address: Any) -> None:
-        _warn_about_input()
-        await super().sock_connect(sock, address)
-
-    async def subprocess_exec(self, *args: Any, **options: Any) -> Any:
-        _warn_about_input()
-        return await super().subprocess_exec(*args, **options)
-
-    async def subprocess_shell(self, *args: Any, **options: Any) -> Any:
-        _warn_about_input()
-        return await super().subprocess_shell(*args, **options)
-
-
-def _warn_about_input() -> None:
-    if (run := function_here.get()) is not None:
-        guards.warn_about_input(run)
 
 
 async def await_on_other_loop[R](function: Callable[[], Coroutine[Any, Any, R]]) -> R:

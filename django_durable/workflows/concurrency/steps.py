@@ -32,4 +32,6 @@ async def execute_on_loop(context: AsyncState, call: RecordedStepCall, cancellat
     if call.receipt is not None:
         await wait_for_commit(call.receipt, cancellation.note)
         context.journal.wait_for_receipt(call.receipt)
+    if call.changed is not None:
+        await WorkflowDriver(context).drive(call.refuse_change(call.changed), cancellation)
     return result

@@ -1,5 +1,6 @@
-"""Calls the function of a run that began before 0.12.0, without the rules that this release has added."""
+"""Calls the function of a run that began before 0.13.0, without the rules that were added since."""
 
+from django_durable.core import formats
 from django_durable.core.headers import TASK_HEADER
 from django_durable.core.run import Run
 from django_durable.declarations.registry import WorkflowDeclaration
@@ -8,22 +9,39 @@ from django_durable.workflows.bodies.base import Body
 from django_durable.workflows.bodies.task import TaskBody, TaskRetries
 from django_durable.workflows.bodies.workflow import WorkflowBody
 from django_durable.workflows.concurrency.body import AsyncWorkflowBody
-from django_durable.workflows.earlier.instances import FunctionInstances
+from django_durable.workflows.earlier.instances import FunctionInstances, compare_with_row
 from django_durable.workflows.earlier.tasks import EarlierCalls, needs_replay
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.state.rules import Rules
 
+RULES_OF_0_12 = Rules(
+    no_effects=False, unchanged_arguments=False, saved_results=False, confirm_unsaved=compare_with_row
+)
+
 
 def choose_earlier_body(declaration: WorkflowDeclaration, run: Run, history: History) -> type[Body]:
-    if not declaration.is_task:
+    is_lenient = run.rules == formats.LENIENT
+    if declaration.is_task:
+        if is_lenient and needs_replay(run, history):
+            return AsyncReplayedTaskBody if declaration.is_async else ReplayedTaskBody
+        return EarlierTaskBody
+    if is_lenient:
         return AsyncLenientBody if declaration.is_async else LenientBody
-    if run.is_lenient and needs_replay(run, history):
-        return AsyncReplayedTaskBody if declaration.is_async else ReplayedTaskBody
-    return EarlierTaskBody
+    return AsyncFourRulesBody if declaration.is_async else FourRulesBody
+
+
+class FourRulesBody(WorkflowBody):
+    """A workflow of 0.12.0, whose function may do anything but use the database."""
+
+    rules = RULES_OF_0_12
+
+
+class AsyncFourRulesBody(AsyncWorkflowBody):
+    rules = RULES_OF_0_12._replace(own_thread=False)
 
 
 def _build_lenient_rules(run: Run) -> Rules:
-    return Rules(
+    return RULES_OF_0_12._replace(
         needs_steps=False,
         needs_workflow=False,
         own_thread=False,
@@ -69,5 +87,5 @@ class EarlierTaskBody(TaskBody):
     def __init__(self, context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
         super().__init__(context, declaration)
         context.earlier_effects = EarlierCalls(context.history, context.using)
-        if context.run.is_lenient:  # Otherwise it was a workflow when it recorded its history.
+        if context.run.rules == formats.LENIENT:
             context.rules = _build_lenient_rules(context.run)

@@ -1,7 +1,7 @@
-"""Lets the function of a run that began before 0.12.0 use model instances, without losing a write.
+"""Treats the model instances of a run that began before 0.13.0 as its release did, without losing a write.
 
-Such a function sees the current rows after each step. But a step loads its own instances, so it can't save
-what the function has assigned, and the run has to wait for other code.
+The function of a lenient run may use them, and sees the current rows after each step. But a step loads its
+own instances, so it can't save what the function has assigned, and the run has to wait for other code.
 """
 
 from collections.abc import Iterable, Sequence
@@ -14,7 +14,8 @@ from django.db.models.signals import post_init
 
 from django_durable.payloads.instance_search import find_instances, is_saved, list_loaded
 from django_durable.payloads.lazy_instances import Reference, borrowers, owner_here
-from django_durable.workflows.instances.changes import Baseline, reload_in_place
+from django_durable.workflows.instances.changes import Baseline, read_fields, reload_in_place
+from django_durable.workflows.instances.writes import Writes
 
 MAX_RELOADED = 200  # how many of the function's latest instances follow their rows, besides a step's own
 
@@ -45,6 +46,12 @@ class FunctionInstances:
         if baseline := self.get_baseline(instance):
             baseline.note_save(instance, names)
 
+    def note_query(self, rows: list[Model]) -> None:
+        pass  # Each was watched when it was created.
+
+    def note_update(self, model: type[Model], keys: list[Any] | None, values: dict[str, Any]) -> None:
+        pass  # The next reload shows the new values.
+
     def find_assignment(self, given: Sequence[Any]) -> str | None:
         """Before a step, return the name of an attribute whose new value wouldn't reach it."""
         for each in given:
@@ -74,6 +81,18 @@ class FunctionInstances:
             (each, self.get_baseline(each) or self._add(each, Baseline(None)))
             for each in filter(is_saved, idle)
         ]
+
+
+def compare_with_row(instance: Model, baseline: Baseline, names: list[str], writes: Writes) -> list[str]:
+    """Return the fields that 0.12.0 would have called unsaved, because their columns have the old values."""
+    [row] = baseline.fetch([instance])
+    stored = {} if row is None else read_fields(row)
+    return [
+        name
+        for name in names
+        if name in stored and stored[name] == baseline.values[name]
+        if not (writes and hasattr(vars(instance)[name], "resolve_expression"))
+    ]
 
 
 def _note_new_instance(instance: Model, **_: Any) -> None:

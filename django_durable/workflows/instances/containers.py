@@ -1,44 +1,152 @@
-"""Undoes the changes that a failed attempt has made to the lists, dicts and sets in a step's arguments."""
+"""Finds and undoes a step's changes to the lists, dicts, sets and dataclasses in its arguments."""
 
-from collections import OrderedDict, defaultdict
+import copy
+from collections import defaultdict, deque
 from collections.abc import Iterable
-from dataclasses import is_dataclass
-from operator import is_not
+from dataclasses import MISSING, fields
+from functools import lru_cache
+from operator import is_
 from typing import Any
 
-from django_durable.payloads.outlines import SCALARS
+from django_durable.payloads.classes import is_dataclass, is_namedtuple
+from django_durable.payloads.outlines import DICTS, SCALARS
+from django_durable.payloads.pydantic_models import is_model
 
-MUTABLE = (list, set, dict, defaultdict, OrderedDict)
+COLLECTIONS = (list, set, deque, *DICTS)
 
 
 class Containers:
-    """Remembers what is in the containers and dataclasses among these values, however deeply nested."""
+    """Remembers what is in the containers among these values, however deeply nested."""
 
     def __init__(self, values: Iterable[Any]) -> None:
-        self._copies: dict[int, tuple[Any, Any]] = {}  # each container and its copy, by id
-        todo = [*values]
+        self._members: dict[int, tuple[Any, list[Any]]] = {}  # each container and its members, by id
+        self._shared: set[int] = set()
+        todo, seen = [*values], set()
         for value in todo:
             kind = type(value)  # isinstance() would see through a lazy object.
-            if (type(kind) is type and kind in SCALARS) or id(value) in self._copies:
+            if (type(kind) is type and kind in SCALARS) or id(
+                value
+            ) in seen:  # A metaclass can be unhashable.
                 continue
-            if kind in MUTABLE:
-                self._copies[id(value)] = value, (copy := value.copy())
-                todo += copy.values() if isinstance(copy, dict) else copy
-            elif kind is tuple:
-                todo += value
-            elif kind is frozendict:
-                todo += value.values()
-            elif is_dataclass(kind):
-                todo.append(getattr(value, "__dict__", None))
+            seen.add(id(value))
+            todo += (members := _list_members(value))
+            if kind in COLLECTIONS or _list_fields(kind):
+                self._members[id(value)] = value, members
+
+    def __contains__(self, value: object) -> bool:
+        return id(value) in self._members
+
+    def forget_shared(self, other: Containers) -> None:
+        """Make both leave alone the containers that they have in common."""
+        for key in self._members.keys() & other._members.keys():
+            self._shared.add(key)
+            other._shared.add(key)
+
+    def list_changed(self) -> list[Any]:
+        return [each for each, members in self._members.values() if _has_changed(each, members)]
 
     def restore(self) -> None:
         """Put the members back. Leave unchanged containers alone, since other steps may be reading them."""
-        for container, copy in self._copies.values():
-            now, before = _list_members(container), _list_members(copy)
-            if len(now) != len(before) or any(map(is_not, now, before, strict=True)):
-                container.clear()
-                (container.extend if type(container) is list else container.update)(copy)
+        for container, members in self._members.values():
+            if id(container) not in self._shared and not _are_same(_list_members(container), members):
+                _replace_members(container, members)
 
 
-def _list_members(container: Any) -> list[Any]:
-    return [*container, *container.values()] if isinstance(container, dict) else [*container]
+def copy_containers[T](value: T) -> T:
+    """Return a value that shares no container with this one, but shares all other objects."""
+    copies: dict[int, Any] = {}
+    unfilled = []
+
+    def replace(each: Any) -> Any:
+        kind = type(each)
+        if type(kind) is type and kind in SCALARS:
+            return each
+        if id(each) not in copies:
+            if kind in COLLECTIONS or (_list_fields(kind) and not _is_frozen(kind)):
+                unfilled.append(copies.setdefault(id(each), copy.copy(each)))
+            else:
+                copies[id(each)] = each  # It may be among the members of its members.
+                members = _list_members(each)
+                if not all(map(is_, replaced := [*map(replace, members)], members, strict=True)):
+                    copies[id(each)] = _rebuild(each, replaced)
+        return copies[id(each)]
+
+    result: T = replace(value)
+    for container in unfilled:
+        if type(container) is not set:
+            _replace_members(container, [*map(replace, _list_members(container))])
+    return result
+
+
+def _list_members(value: Any) -> list[Any]:
+    """Return the members of a container. Those of a dict are its keys, followed by its values."""
+    kind = type(value)
+    if kind in DICTS or kind is frozendict:
+        return [*value, *value.values()]
+    if kind in COLLECTIONS or kind is tuple or is_namedtuple(kind):
+        return [*value]
+    return [getattr(value, name, MISSING) for name in _list_fields(kind)]
+
+
+def _replace_members(container: Any, members: list[Any]) -> None:
+    kind = type(container)
+    if kind not in COLLECTIONS:
+        for name, member in zip(_list_fields(kind), members, strict=True):
+            if member is not MISSING:
+                object.__setattr__(container, name, member)
+        return
+    container.clear()
+    if kind in DICTS:
+        container.update(_to_dict(members))
+    else:
+        (container.update if kind is set else container.extend)(members)
+
+
+def _rebuild(frozen: Any, members: list[Any]) -> Any:
+    if (kind := type(frozen)) is frozendict:
+        return frozendict(_to_dict(members))
+    if issubclass(kind, tuple):
+        return tuple.__new__(kind, members)
+    _replace_members(rebuilt := copy.copy(frozen), members)
+    return rebuilt
+
+
+def _to_dict(members: list[Any]) -> dict[Any, Any]:
+    return dict(zip(members[: len(members) // 2], members[len(members) // 2 :], strict=True))
+
+
+def _has_changed(container: Any, before: list[Any]) -> bool:
+    now = _list_members(container)
+    if _are_same(now, before):
+        return False
+    if type(container) is set:
+        return bool(container != set(before))
+    if type(container) is defaultdict:  # Merely reading a missing key adds it.
+        old = _to_dict(before)
+        now = _list_members({key: each for key, each in container.items() if key in old or each})
+    return len(now) != len(before) or not all(map(_is_equal, now, before, strict=True))
+
+
+def _are_same(now: list[Any], before: list[Any]) -> bool:
+    return len(now) == len(before) and all(map(is_, now, before, strict=True))
+
+
+def _is_equal(one: Any, other: Any) -> bool:
+    kind = type(one)
+    return one is other or (kind is type(other) and type(kind) is type and kind in SCALARS and one == other)
+
+
+def _list_fields(kind: type) -> tuple[str, ...]:
+    return () if kind.__class__.__hash__ is None else _list_data_fields(kind)
+
+
+@lru_cache(maxsize=1024)
+def _list_data_fields(kind: Any) -> tuple[str, ...]:
+    """Return the fields of a dataclass or a pydantic model, without those that look like a cache."""
+    if is_dataclass(kind):
+        return tuple(each.name for each in fields(kind) if each.init and each.compare and each.name[0] != "_")
+    return tuple(kind.model_fields) if is_model(kind) else ()
+
+
+def _is_frozen(kind: Any) -> bool:
+    return bool(kind.__dataclass_params__.frozen if is_dataclass(kind) else kind.model_config.get("frozen"))

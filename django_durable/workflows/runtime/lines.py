@@ -28,7 +28,8 @@ main_task: ContextVar[asyncio.Task[Any] | None] = ContextVar("durable_main_task"
 def find_project_line(frames: Iterable[FrameType]) -> str:
     """Return the file and line of the first frame that belongs to the project, or an empty string."""
     for frame in frames:
-        if is_own_code(frame):
+        is_generated = frame.f_code.co_name == "__init__" and frame.f_code.co_filename.startswith("<")
+        if is_own_code(frame) and not is_generated:
             return f"{frame.f_code.co_filename}:{frame.f_lineno}"
     return ""
 

@@ -1,7 +1,7 @@
 """Tells the project's code from that of Python and installed libraries.
 
 The answer decides whether `event_loop` records a timer of `call_later()` or `call_at()`, so changing it
-changes how stored runs are replayed. To adjust a warning, change `lines` instead.
+changes how stored runs are replayed. To adjust a message, change `lines` instead.
 
 The answer is a guess from the caller's package and path. If the project's timer is taken for a library's, it
 isn't recorded, so each replay starts it again. If a library's is taken for the project's, it is recorded, and
@@ -12,6 +12,7 @@ import sysconfig
 from functools import lru_cache
 from pathlib import PurePath
 from types import FrameType
+from typing import Any
 
 from django_durable.core import compat
 from django_durable.declarations.registry import workflows
@@ -24,15 +25,24 @@ LIBRARY_FOLDERS = {"site-packages", "dist-packages"}
 
 def is_own_code(frame: FrameType) -> bool:
     """Return whether the frame belongs to the project, and not to Python or an installed library."""
-    package = compat.get_module_name(frame).partition(".")[0]
+    context = run_here.get()
+    return _is_own(compat.get_module_name(frame), frame.f_code.co_filename, context and context.run.name)
+
+
+def is_own_module(namespace: dict[str, Any], workflow: str) -> bool:
+    """Like `is_own_code()`, for a module's globals. Generated code, such as a dataclass's, shares those."""
+    return _is_own(namespace.get("__name__") or "", namespace.get("__file__") or "", workflow)
+
+
+def _is_own(module: str, path: str, workflow: str | None) -> bool:
+    package = module.partition(".")[0]
     if package in NOT_THE_PROJECT:
         return False
-    if not _is_installed(frame.f_code.co_filename):
+    if not _is_installed(path):
         return True
-    context = run_here.get()  # The project may have been installed too.
-    if context is None or not workflows.knows(context.run.name):  # A task process may not have declared it.
-        return False
-    return package == workflows.get(context.run.name).origin.partition(".")[0]
+    # The project may have been installed too. A task process may not have declared the workflow.
+    is_known = workflow is not None and workflows.knows(workflow)
+    return is_known and package == workflows.get(str(workflow)).origin.partition(".")[0]
 
 
 @lru_cache(maxsize=1024)

@@ -4,6 +4,7 @@ A run keeps the rules of the release that began it (`workflows.earlier`), and a 
 its own way (`inspection.dry_run`). The code that enforces a rule asks only whether it applies.
 """
 
+from collections.abc import Callable
 from typing import NamedTuple
 
 
@@ -12,10 +13,14 @@ class Rules(NamedTuple):
 
     # What the code may do. See `runtime.refusals`.
     needs_steps: bool = True  # A workflow function can't query, build a step's instances, or snooze late.
+    no_effects: bool = True  # Nor can it or its threads have other effects, or use the clock or chance.
     needs_workflow: bool = True  # Only a workflow function can wait, or call a step that needs its record.
     own_thread: bool = True  # The threads of a workflow function can't make durable calls.
     awaited_calls: bool = True  # It awaits every coroutine of a durable call.
     recorded_calls: bool = True  # Its enqueues of tasks are recorded, and it can't call what isn't.
+    unchanged_arguments: bool = True  # A step returns each list, dict or dataclass that it changes.
+    saved_results: bool = True  # It saves its changes to the rows that it has queried and returns.
+    confirm_unsaved: Callable[..., list[str]] | None = None  # excuses some of its other unsaved changes
     fails_if_refused: bool = True  # Otherwise a refused run waits for other code.
     warnings: bool = True  # See `runtime.guards`.
 

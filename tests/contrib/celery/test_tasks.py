@@ -464,7 +464,7 @@ def test_workflows_and_celery_tasks_enqueue_each_other(app):
         send()
 
     run = first.enqueue()
-    drain()
+    drain(replay=False)
     assert (run.status, calls) == ("SUCCESS", ["from a step"])
 
 

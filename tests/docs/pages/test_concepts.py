@@ -29,6 +29,6 @@ def test_the_first_execution_and_the_replay_print_what_the_page_shows(load_page,
     drain()
     assert (capsys.readouterr().out, run.status) == (first, Status.WAITING)
     assert (len(run.steps()), run.steps()[0].value()) == (2, "payment-42")
-    advance(3600)
+    advance(3600, replay=False)
     assert (capsys.readouterr().out, run.status) == (replay, Status.SUCCEEDED)
     assert (run.steps()[-1].number, run.steps()[-1].name) == (3, "ship")

@@ -7,6 +7,7 @@ from decimal import Decimal
 from pathlib import Path
 
 from django.db import connection
+from django.utils import timezone
 
 import django_durable
 from django_durable import (
@@ -216,3 +217,10 @@ def open_all(paths):
             errors.append(error)
     if errors:
         raise errors[0]
+
+
+@workflow(name="mixed.stamped")
+def stamped():
+    recv("first")
+    timezone.now()
+    return recv("second")

@@ -1,4 +1,4 @@
-"""The time limits of tenacity, backoff and anyio get a warning in a workflow function, and nowhere else."""
+"""The time limits of tenacity, backoff and anyio are refused in a workflow function, and nowhere else."""
 
 import asyncio
 import linecache
@@ -19,6 +19,7 @@ from tenacity import (
 )
 
 from django_durable import Status, step, workflow
+from django_durable.exceptions import NeedsStep
 from django_durable.tasks import task
 from django_durable.testing import drain
 
@@ -96,13 +97,6 @@ async def with_move_on_after():
         await is_ready()
 
 
-def list_warned_lines(caplog):
-    records = [each for each in caplog.records if getattr(each, "event", "") == "time_limit_in_body"]
-    assert all("asyncio.timeout()" in each.getMessage() for each in records)
-    places = [re.search(r"\((\S+):(\d+)\)", each.getMessage()).groups() for each in records]
-    return [linecache.getline(path, int(line)).strip() for path, line in places]
-
-
 @pytest.mark.parametrize(
     ("function", "line"),
     [
@@ -118,15 +112,17 @@ def list_warned_lines(caplog):
         (with_move_on_after, "with anyio.move_on_after("),
     ],
 )
-def test_the_first_execution_names_the_line(caplog, function, line):
+def test_the_first_execution_names_the_line(function, line):
     run = workflow(function).enqueue()
     assert drain() == 1
-    assert run.status == Status.SUCCEEDED
-    (found,) = list_warned_lines(caplog)
-    assert found.startswith(line)
+    with pytest.raises(NeedsStep, match=r"time limit.*asyncio.timeout\(\)") as raised:
+        run.result(timeout=0)
+    path, number = re.search(r"\((\S+):(\d+)\)", str(raised.value)).groups()
+    assert linecache.getline(path, int(number)).strip().startswith(line)
+    assert not run.steps()
 
 
-def test_limits_that_a_replay_reproduces_get_no_warning(caplog):
+def test_limits_that_a_replay_reproduces_are_accepted():
     @step
     async def use_time_limits():
         await with_a_loop()
@@ -144,7 +140,6 @@ def test_limits_that_a_replay_reproduces_get_no_warning(caplog):
     run = careful.enqueue()
     retry(stop=stop_after_delay(60))(drain)()
     assert run.status == Status.SUCCEEDED
-    assert not list_warned_lines(caplog)
 
 
 @task
@@ -153,8 +148,7 @@ async def without_steps():
         await retry(stop=stop_after_delay(60))(asyncio.sleep)(0.01)
 
 
-def test_a_task_without_steps_gets_no_warning(caplog, settings):
+def test_a_task_may_use_them(settings):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     without_steps.enqueue()
     assert drain(raise_errors=True) == 1
-    assert not list_warned_lines(caplog)

@@ -200,7 +200,7 @@ def test_a_query_in_a_lenient_workflow_sees_the_child_that_it_has_just_started(b
         is_querying.set()
         return child.record.parent_id
 
-    bench.execute(bench.claim(body)._replace(is_lenient=True))
+    bench.execute(bench.claim(body)._replace(rules=11))
     assert is_querying.wait(LONGEST)
     time.sleep(0.05)  # If the query didn't wait for the child, it would now have failed.
     bench.write_until_ended("w")

@@ -11,6 +11,7 @@ from django_durable import (
     aget_event,
     control,
     gather,
+    now,
     recv,
     retrieve,
     send,
@@ -214,7 +215,7 @@ def test_a_child_inherits_its_parents_deadline_unless_it_overrides_it(drain, obe
 def test_a_child_that_is_due_after_its_parents_timeout_outlasts_it(drain, obeys, start):
     def start_in(**length):
         wait = timedelta(**length)
-        return obeys.using(**{start: wait if start == "delay" else datetime.now(UTC) + wait})
+        return obeys.using(**{start: wait if start == "delay" else now() + wait})
 
     @workflow(name="parent", timeout=3600)
     def parent():

@@ -28,9 +28,9 @@ def test_now_uuid4_and_random_return_the_same_values_on_replay(drain, is_async):
 
     before = timezone.now()
     run = workflow(async_body if is_async else body).enqueue()
-    drain()
+    drain(replay=False)
     shift(DAY)
-    drain()
+    drain(replay=False)
     assert control.replay(run).fits
     time, one, number, other = seen[0]
     assert (run.status, seen) == ("SUCCESS", [seen[0]] * 3)

@@ -20,7 +20,7 @@ def account():
 def execute(request, account):
     """Return a function that executes a body with the account. A lenient run may have queried it itself."""
 
-    def execute(body):
+    def execute(body, **options):
         is_argument = request.param != "queried"
 
         async def async_body(given):
@@ -30,7 +30,9 @@ def execute(request, account):
             return body(given if is_argument else Account.objects.get(pk=account.pk))
 
         function = async_body if inspect.iscoroutinefunction(body) else sync_body
-        run = start(function, account if is_argument else None, is_lenient=request.param != "strict")
+        run = start(
+            function, account if is_argument else None, is_lenient=request.param != "strict", **options
+        )
         return raise_refusal(run) if run.status == Status.DELAYED else run.result(timeout=0)
 
     return execute

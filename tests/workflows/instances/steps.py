@@ -25,12 +25,12 @@ lazy_only = pytest.mark.parametrize("execute", ["strict", "lenient"], indirect=T
 lenient_only = pytest.mark.parametrize("execute", ["lenient", "queried"], indirect=True)
 
 
-def start(function, *args, is_lenient=False):
+def start(function, *args, is_lenient=False, replay=True):
     """Execute a function as a workflow, and return its run. A lenient one has begun under 0.11.0."""
     run = workflow(name="rows.body")(function).enqueue(*args)
     if is_lenient:
-        WorkflowStatus.objects.filter(pk=run.id).update(is_strict=False, last_executor=uuid4())
-    drain()
+        WorkflowStatus.objects.filter(pk=run.id).update(rules=None, is_strict=False, last_executor=uuid4())
+    drain(replay=replay)
     return run
 
 

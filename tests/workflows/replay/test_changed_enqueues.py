@@ -131,7 +131,7 @@ def begin_in_release(request):
         run = begin(function)
         if request.param == "0.7.0":  # It didn't record what was enqueued.
             run.record.steps.update(fingerprints=None, digest=None)
-            WorkflowStatus.objects.update(is_strict=False)
+            WorkflowStatus.objects.update(rules=None, is_strict=False)
         return run
 
     return begin_in_release

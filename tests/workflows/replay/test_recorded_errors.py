@@ -149,5 +149,5 @@ def test_a_step_error_has_its_original_traceback_in_the_first_execution():
             return [frame.name for frame in traceback.extract_tb(error.__traceback__)][-1]
 
     run = body.enqueue()
-    drain()
+    drain(replay=False)
     assert run.result() == "refuse"

@@ -13,6 +13,7 @@ from django_durable.core.record_names import ASYNCIO_TIMER
 from django_durable.models import StepOutput
 from django_durable.testing import adrain, drain, fail_step, shift
 from tests.support.event_loop import worker  # noqa: F401
+from tests.support.lenient_runs import begin_in_0_12
 
 pytestmark = pytest.mark.django_db
 HOUR = 3600
@@ -110,10 +111,10 @@ class TestReplays:
     @pytest.mark.parametrize("way", WAYS)
     def test_a_timer_that_fired_fires_again_without_waiting(self, way):
         run = enqueue_with_a_replay(way, first=0.01, later=HOUR)
-        drain()
+        drain(replay=False)
         assert control.replay(run).fits
         send(run, None)
-        drain()
+        drain(replay=False)
         assert run.status == Status.SUCCESS
         assert seen == ["too late"] * 3
         assert done.count("too late") == 1
@@ -134,9 +135,9 @@ class TestReplays:
             return len(pending)
 
         run = enqueue_with_a_replay(in_time, first=HOUR, later=1e-9)
-        drain()
+        drain(replay=False)
         send(run, None)
-        drain()
+        drain(replay=False)
         assert seen == [0, 0]
 
     def test_a_result_after_a_long_sleep_keeps_its_place(self):
@@ -161,9 +162,9 @@ class TestReplays:
             return order
 
         run = enqueue_with_a_replay(race, first=0.01, later=HOUR)
-        drain()
+        drain(replay=False)
         send(run, None)
-        drain()
+        drain(replay=False)
         assert seen == [["slept", "followed"]] * 2
 
     @pytest.mark.parametrize("way", WAYS)
@@ -194,9 +195,9 @@ class TestReplays:
                 return await do("awake")
 
         run = enqueue_with_a_replay(sleep_within, first=None, later=HOUR)
-        drain()
+        drain(replay=False)
         send(run, None)
-        drain()
+        drain(replay=False)
         assert (run.status, seen) == (Status.SUCCESS, ["awake"] * 2)
 
     @pytest.mark.parametrize("is_limited_first", [True, False])
@@ -433,7 +434,7 @@ def test_a_run_with_an_endless_timer_is_suspended_until_its_message(seconds):
     assert run.result() == "approved"
 
 
-def test_a_deadline_of_anyio_is_left_to_the_clock():
+def test_a_deadline_of_anyio_is_left_to_the_clock_in_a_run_of_0_12():
     anyio = pytest.importorskip("anyio")
 
     async def time_out_with_anyio(seconds):
@@ -443,7 +444,7 @@ def test_a_deadline_of_anyio_is_left_to_the_clock():
         except TimeoutError:
             return await do("too late")
 
-    run = enqueue_with_a_replay(time_out_with_anyio, first=0.01, later=0.01)
+    run = begin_in_0_12(enqueue_with_a_replay(time_out_with_anyio, first=0.01, later=0.01))
     drain()
     send(run, None)
     drain()

@@ -340,6 +340,7 @@ def test_a_retry_gets_back_the_items_that_the_failed_attempt_has_taken(drain, wr
             write(names.pop())
             if len(names) == 1 and step_context().attempt == 1:
                 raise ConnectionError
+        return given
 
     run = workflow(name="atomic.create")(lambda: create(wrap(["a", "b", "c"]))).enqueue()
     drain()

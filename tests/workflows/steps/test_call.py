@@ -190,7 +190,7 @@ def test_a_step_that_exhausts_its_attempts_raises_with_all_its_errors(drain):
             raise
 
     run = body.enqueue()
-    drain()
+    drain(replay=False)
     assert caught == [["try 1", "try 2", "try 3"]]
     with pytest.raises(StepRetriesExhausted) as raised:
         run.result()

@@ -68,7 +68,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         self._declared: set[Any] = set()  # the app's queues whose bindings this channel has made
 
     def basic_publish(self, message: dict[str, Any], exchange: str, routing_key: str, **_: Any) -> None:
-        # In a workflow function, each replay would build a different message.
+        # Each replay would build a different message. Only a run of 0.12.0 hasn't been refused before this.
         if "task" in message["headers"] and (seal := integration.seal_here.get()) is not None:
             seal.check("sent a Celery task")
         publish = integration.bind_request_tenants(self._publish)

@@ -88,7 +88,8 @@ WITH {{own_run}}, deleted_steps AS (
 UPDATE durable_workflow_status AS w
 SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_at = clock_timestamp(),
     limit_key = %(limit_key)s, partition_key = %(partition_key)s,
-    headers = (w.headers || %(headers)s::jsonb) - 'undo' - 'retry_state' - 'finished_calls' || jsonb_build_object(
+    headers = (w.headers || %(headers)s::jsonb)
+        - 'undo' - 'retry_state' - 'finished_calls' - 'changed_argument' || jsonb_build_object(
         'restarts', coalesce((w.headers ->> 'restarts')::bigint, 0) + 1, 'restarted_at', clock_timestamp(),
         'earlier_usage', w.attributes -> 'usage'
     )

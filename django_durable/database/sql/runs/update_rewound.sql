@@ -3,5 +3,5 @@
 --   locks      nothing new
 --   returns    nothing
 UPDATE durable_workflow_status AS w
-SET headers = w.headers - 'finished_calls'
-WHERE w.id = ANY(%(ids)s::text[]) AND w.headers ? 'finished_calls'
+SET headers = w.headers - 'finished_calls' - 'changed_argument'
+WHERE w.id = ANY(%(ids)s::text[]) AND w.headers ?| ARRAY['finished_calls', 'changed_argument']

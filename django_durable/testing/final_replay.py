@@ -1,0 +1,162 @@
+"""Replays each workflow that ends in a test, in order to find the values that vary between its executions.
+
+A worker compares only a summary of each call's arguments. Here, both executions are in one process, so their
+arguments can be compared whole.
+"""
+
+import io
+import logging
+import pickle
+import sys
+from collections import deque
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import fields
+from datetime import date, time, timedelta
+from decimal import Decimal
+from hashlib import sha256
+from pathlib import PurePath
+from time import monotonic
+from typing import Any
+from uuid import UUID
+
+from django_durable.core import compat, formats
+from django_durable.core.run import Completed, Failed, Outcome, Run
+from django_durable.declarations.registry import Call, workflows
+from django_durable.exceptions import (
+    InvalidOption,
+    NotSerializable,
+    PayloadTooLarge,
+    PayloadUnreadable,
+    WorkflowNotFound,
+)
+from django_durable.inspection.dry_run import replay
+from django_durable.models.workflow import UNDO_WORKFLOW
+from django_durable.payloads.classes import is_dataclass, is_namedtuple
+from django_durable.payloads.outlines import build_outline
+from django_durable.payloads.pydantic_models import is_model
+from django_durable.workflows.faults import is_deploy_error
+from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.runtime.lines import find_current_line
+from django_durable.workflows.runtime.own_code import is_own_module
+
+PATIENCE = 10.0  # seconds that a replay gets, beyond twice the time of the execution
+# With these errors, the package has refused the run's arguments or its outcome.
+NOT_FROM_FUNCTION = (InvalidOption, NotSerializable, PayloadTooLarge, PayloadUnreadable)
+DIFFERS = (
+    "Workflow {name!r} did something else when it was replayed: {difference}.\n"
+    "A workflow function may depend only on its arguments and on the results of its durable calls. Look "
+    "for a global, a mock, the clock or chance, and get that value from a step. If the test itself causes "
+    "the difference, pass replay=False."
+)
+
+
+class ReplayDiffers(AssertionError):
+    """A workflow has ended in a test, and its replay has made other calls or had another result."""
+
+
+class FinalReplays:
+    """Notes the calls of the runs that a test executes, and replays those that end."""
+
+    def __init__(self) -> None:
+        self._hashes: dict[str, dict[int, bytes]] = {}  # by run id and step number
+        self._problems: list[str] = []
+
+    def note_call(self, run: Run, number: int, called: str, call: Call) -> None:
+        self._hashes.setdefault(run.id, {})[number] = _hash_call(call, run.name)
+
+    def check(self, run: Run, outcome: Outcome, seconds: float, using: str) -> None:
+        """Replay the run if this execution, which took `seconds`, has ended it."""
+        hashes = self._hashes.pop(run.id, {})
+        if _should_replay(run, outcome):
+            with _without_logs(), suppress(WorkflowNotFound):  # A step or a receiver may have deleted it.
+                if difference := _find_difference(run, outcome, hashes, 2 * seconds + PATIENCE, using):
+                    self._problems.append(DIFFERS.format(name=run.name, difference=difference))
+
+    def raise_first_problem(self) -> None:
+        if self._problems:
+            raise ReplayDiffers(self._problems[0])
+
+
+def _should_replay(run: Run, outcome: Outcome) -> bool:
+    if isinstance(outcome, Failed):
+        error = outcome.cause
+        if error is None or isinstance(error, NOT_FROM_FUNCTION) or is_deploy_error(error, run):
+            return False
+    elif not isinstance(outcome, Completed):
+        return False
+    return run.rules > formats.FOUR_RULES and run.name != UNDO_WORKFLOW and not workflows.is_task(run.name)
+
+
+def _find_difference(run: Run, outcome: Outcome, hashes: dict[int, bytes], timeout: float, using: str) -> str:
+    changed = []
+    due = monotonic() + timeout
+
+    def compare(run: Run, number: int, called: str, call: Call) -> None:
+        if number in hashes and hashes[number] != _hash_call(call, run.name):
+            changed.append(f"it called {called!r} ({find_current_line()}) with other arguments")
+
+    def prepare(context: WorkflowContext) -> None:
+        context.host.on_call = compare
+        context.stop.due = due
+
+    replayed = replay(run.id, using, prepare)
+    if replayed.divergence and monotonic() >= due:
+        return "it didn't end, so it seems to wait for something that a step does in this process"
+    if changed or replayed.divergence:
+        return next(iter(changed), replayed.divergence.rstrip("."))
+    # A run that has failed may have got further than its history, because a step's Fail isn't recorded.
+    if isinstance(outcome, Completed) and not replayed.has_ended:
+        return f"the recorded run returned, but the replay went on to {replayed.stopped_at}"
+    return ""
+
+
+@contextmanager
+def _without_logs() -> Iterator[None]:
+    """Keep a test from seeing the function's log lines twice."""
+    before = compat.get_disabled_level()
+    logging.disable(logging.CRITICAL)
+    try:
+        yield
+    finally:
+        logging.disable(before)
+
+
+def _hash_call(call: Call, workflow: str) -> bytes:
+    data = io.BytesIO()
+    try:
+        ValuePickler(data, workflow).dump(call)
+    except RecursionError, ValueError:  # A value contains itself, so only a worker's comparison applies.
+        return b""
+    return sha256(data.getbuffer()).digest()
+
+
+class ValuePickler(pickle.Pickler):
+    """Writes the same bytes for equal data. It leaves out the objects that aren't data, such as a client."""
+
+    def __init__(self, file: io.BytesIO, workflow: str) -> None:
+        super().__init__(file)
+        self.fast = True  # Otherwise the bytes depend on which of the equal values are the same object.
+        self._workflow = workflow
+
+    def reducer_override(self, value: Any) -> Any:
+        """Pickle calls this for all but the built-in types."""
+        return NotImplemented if value is tuple else (tuple, (self._list_parts(value),))
+
+    def _list_parts(self, value: Any) -> list[Any]:
+        kind = type(value)  # isinstance() would evaluate a lazy object.
+        if issubclass(kind, date | time | timedelta | Decimal | UUID | PurePath):
+            return [str(value)]
+        if issubclass(kind, str):
+            return [str.encode(value, errors="surrogatepass")]
+        if issubclass(kind, dict | frozendict):
+            return [*value.items()]
+        if kind is deque or is_namedtuple(kind):
+            return [*value]
+        # A library's classes may note the time, as the messages of an agent do.
+        if is_own_module(getattr(sys.modules.get(kind.__module__), "__dict__", {}), self._workflow):
+            if is_dataclass(kind):
+                return [getattr(value, each.name, None) for each in fields(kind) if each.compare]
+            if is_model(kind):
+                return [*value]
+        return build_outline(value)
