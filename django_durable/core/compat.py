@@ -137,7 +137,7 @@ def read_loaded_name(frame: FrameType) -> str:
 
 def is_shared_generator(value: object) -> bool:
     """Return whether this is the generator behind the functions of the module `random`."""
-    return value is random._inst  # type: ignore[attr-defined]
+    return value is random._inst
 
 
 def default_to_empty_context(thread: Any) -> None:

@@ -13,6 +13,8 @@ from django_durable.workflows.retries import prepare_retry
 from django_durable.workflows.runtime.refusals import check_awaited, refuse
 from django_durable.workflows.runtime.threads import in_thread
 
+INSTEAD_OF_SNOOZE = "Raise it in the step that checks, or call sleep() in a loop."
+
 
 class WorkflowBody(Body):
     """A sync workflow. `concurrency.body` has the subclass for an async one."""
@@ -48,7 +50,8 @@ class WorkflowBody(Body):
         if isinstance(ending, Snooze) and context.journal.calls and context.rules.needs_steps:
             # Every replay would get the same recorded results, and snooze again.
             place = traceback.extract_tb(ending.__traceback__)[-1]
-            refuse(context, NeedsStep(context.run.name, "raised Snooze", f"{place.filename}:{place.lineno}"))
+            line = f"{place.filename}:{place.lineno}"
+            refuse(context, NeedsStep(context.run.name, "raised Snooze", line, INSTEAD_OF_SNOOZE))
 
     def plan_retry(self, error: BaseException) -> tuple[FailureOrigin | None, RetryState]:
         context = self.context

@@ -19,7 +19,7 @@ OWN_METHODS = ("save", "full_clean", "clean", "clean_fields", "refresh_from_db")
 
 
 @cache
-def observe_methods(model: type[Model]) -> None:
+def observe_methods(model: type) -> None:
     for base in model.__mro__:
         for name in OWN_METHODS:
             method = inspect.unwrap(vars(base).get(name, print))
@@ -41,7 +41,7 @@ def _find_affected(frame: FrameType) -> Iterator[tuple[Model, Baseline]]:
     """Yield the instance whose method this is, and its related objects, if they have a baseline."""
     if owner_here.get() is None:
         return
-    own = frame.f_locals.get(frame.f_code.co_varnames[0])
+    own: Any = frame.f_locals.get(frame.f_code.co_varnames[0])
     if issubclass(type(own), Model):
         for each in [own, *own._state.fields_cache.values()]:
             instance = get_loaded(each) if type(each) is Reference else each

@@ -119,7 +119,7 @@ def _find_effect(called: Any, first: Any, call: Call | None) -> Effect | None:
         return CHANCE
     if type(called) not in (BuiltinFunctionType, FunctionType):
         return None
-    owner = called.__self__ if type(called) is BuiltinFunctionType else first
+    owner: Any = called.__self__ if type(called) is BuiltinFunctionType else first
     if called.__name__ in ("now", "utcnow", "today") and issubclass(type(owner), type):
         return CLOCK if issubclass(owner, date) else None
     if compat.is_shared_generator(owner) or type(owner) is SystemRandom:

@@ -1,11 +1,13 @@
 """The effects of real libraries are refused in a workflow function, also under instrumentation."""
 
 import asyncio
+import socket
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 from importlib import import_module
 from operator import attrgetter
+from select import select
 
 import aiohttp
 import botocore.session
@@ -30,8 +32,17 @@ from django_durable.workflows.runtime import effects
 
 pytestmark = pytest.mark.django_db
 
-NOWHERE = "127.0.0.1:9"  # Each call is refused before it connects.
 NOT_INSTALLED = ("arrow", "httpx.", "pendulum")
+ADDRESS = ""
+
+
+@pytest.fixture(autouse=True)
+def server(monkeypatch):
+    """A server to which nothing may connect."""
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        monkeypatch.setitem(globals(), "ADDRESS", f"127.0.0.1:{listener.getsockname()[1]}")
+        yield
+        assert not select([listener], [], [], 0)[0]
 
 
 def execute(function):
@@ -52,34 +63,34 @@ def test_each_listed_function_exists():
 
 
 def post():
-    requests.post(f"http://{NOWHERE}", timeout=1)
+    requests.post(f"http://{ADDRESS}", timeout=1)
 
 
 def post_to_a_substitute():
     httpx2.Client(transport=httpx2.MockTransport(lambda request: httpx2.Response(200))).post(
-        f"http://{NOWHERE}"
+        f"http://{ADDRESS}"
     )
 
 
 async def post_with_aiohttp():
     async with aiohttp.ClientSession() as session:
-        await session.post(f"http://{NOWHERE}")
+        await session.post(f"http://{ADDRESS}")
 
 
 def list_buckets():
     credentials = {"aws_access_key_id": "id", "aws_secret_access_key": "key", "region_name": "eu-west-1"}
     botocore.session.get_session().create_client(
-        "s3", endpoint_url=f"http://{NOWHERE}", **credentials
+        "s3", endpoint_url=f"http://{ADDRESS}", **credentials
     ).list_buckets()
 
 
 def call_with_grpc():
-    with grpc.insecure_channel(NOWHERE) as channel:
+    with grpc.insecure_channel(ADDRESS) as channel:
         channel.unary_unary("/shop/Charge")(b"", timeout=1)
 
 
 def count_in_redis():
-    redis.Redis.from_url(f"redis://{NOWHERE}").incr("visits")
+    redis.Redis.from_url(f"redis://{ADDRESS}").incr("visits")
 
 
 def send_to_celery():
