@@ -7,7 +7,6 @@ arguments can be compared whole.
 import io
 import logging
 import pickle
-import sys
 from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -24,30 +23,35 @@ from django_durable.core import compat, formats
 from django_durable.core.run import Completed, Failed, Outcome, Run
 from django_durable.declarations.registry import Call, workflows
 from django_durable.exceptions import (
+    ControlFlow,
+    DeadlinePassed,
     InvalidOption,
     NotSerializable,
     PayloadTooLarge,
     PayloadUnreadable,
     WorkflowNotFound,
 )
-from django_durable.inspection.dry_run import replay
+from django_durable.exceptions.causes import walk_causes
+from django_durable.inspection.dry_run import OTHER_VALUE, replay
 from django_durable.models.workflow import UNDO_WORKFLOW
+from django_durable.payloads import serializer
 from django_durable.payloads.classes import is_dataclass, is_namedtuple
 from django_durable.payloads.outlines import build_outline
 from django_durable.payloads.pydantic_models import is_model
+from django_durable.workflows.dry_run import DryContext
 from django_durable.workflows.faults import is_deploy_error
-from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.lines import find_current_line
-from django_durable.workflows.runtime.own_code import is_own_module
+from django_durable.workflows.runtime.own_code import is_own_class
 
 PATIENCE = 10.0  # seconds that a replay gets, beyond twice the time of the execution
 # With these errors, the package has refused the run's arguments or its outcome.
 NOT_FROM_FUNCTION = (InvalidOption, NotSerializable, PayloadTooLarge, PayloadUnreadable)
+OTHER_LOOP = "is bound to a different event loop"
 DIFFERS = (
     "Workflow {name!r} did something else when it was replayed: {difference}.\n"
-    "A workflow function may depend only on its arguments and on the results of its durable calls. Look "
-    "for a global, a mock, the clock or chance, and get that value from a step. If the test itself causes "
-    "the difference, pass replay=False."
+    "A workflow function may depend only on its arguments and on the results of its durable calls. Look for "
+    "a global, a mock, a traceback, the clock or chance, and get that value from a step. If the test itself "
+    "causes the difference, pass replay=False."
 )
 
 
@@ -63,7 +67,7 @@ class FinalReplays:
         self._problems: list[str] = []
 
     def note_call(self, run: Run, number: int, called: str, call: Call) -> None:
-        self._hashes.setdefault(run.id, {})[number] = _hash_call(call, run.name)
+        self._hashes.setdefault(run.id, {})[number] = _hash(call, run.name)
 
     def check(self, run: Run, outcome: Outcome, seconds: float, using: str) -> None:
         """Replay the run if this execution, which took `seconds`, has ended it."""
@@ -89,26 +93,41 @@ def _should_replay(run: Run, outcome: Outcome) -> bool:
 
 
 def _find_difference(run: Run, outcome: Outcome, hashes: dict[int, bytes], timeout: float, using: str) -> str:
-    changed = []
-    due = monotonic() + timeout
+    changed: list[str] = []
+    contexts: list[DryContext] = []
 
     def compare(run: Run, number: int, called: str, call: Call) -> None:
-        if number in hashes and hashes[number] != _hash_call(call, run.name):
+        if number in hashes and hashes[number] != _hash(call, run.name):
             changed.append(f"it called {called!r} ({find_current_line()}) with other arguments")
 
-    def prepare(context: WorkflowContext) -> None:
+    def prepare(context: DryContext) -> None:
+        contexts.append(context)
         context.host.on_call = compare
-        context.stop.due = due
+        context.stop.due = monotonic() + timeout
 
-    replayed = replay(run.id, using, prepare)
-    if replayed.divergence and monotonic() >= due:
+    divergence = replay(run.id, using, prepare).divergence.rstrip(".")
+    if changed or not contexts:
+        return next(iter(changed), divergence)
+    return _compare_ends(contexts[0], outcome, divergence)
+
+
+def _compare_ends(context: DryContext, outcome: Outcome, divergence: str) -> str:
+    error, run = context.error, context.run
+    if isinstance(error, DeadlinePassed):
         return "it didn't end, so it seems to wait for something that a step does in this process"
-    if changed or replayed.divergence:
-        return next(iter(changed), replayed.divergence.rstrip("."))
+    if error is not None and any(
+        OTHER_LOOP in str(each) for each in walk_causes(error) if type(each) is RuntimeError
+    ):
+        return ""  # It shares a lock with other runs. That works in a worker, which has only one loop.
     # A run that has failed may have got further than its history, because a step's Fail isn't recorded.
-    if isinstance(outcome, Completed) and not replayed.has_ended:
-        return f"the recorded run returned, but the replay went on to {replayed.stopped_at}"
-    return ""
+    if not isinstance(outcome, Completed):
+        return divergence
+    if isinstance(error, ControlFlow) and not divergence:
+        return f"the recorded run returned, but the replay went on to {context.stopped_at}"
+    if divergence == OTHER_VALUE:
+        recorded = serializer.decode(outcome.output, run.serialization)
+        return "" if _hash(recorded, run.name) == _hash(context.result, run.name) else divergence
+    return divergence
 
 
 @contextmanager
@@ -122,10 +141,10 @@ def _without_logs() -> Iterator[None]:
         logging.disable(before)
 
 
-def _hash_call(call: Call, workflow: str) -> bytes:
+def _hash(value: object, workflow: str) -> bytes:
     data = io.BytesIO()
     try:
-        ValuePickler(data, workflow).dump(call)
+        ValuePickler(data, workflow).dump(value)
     except RecursionError, ValueError:  # A value contains itself, so only a worker's comparison applies.
         return b""
     return sha256(data.getbuffer()).digest()
@@ -154,7 +173,7 @@ class ValuePickler(pickle.Pickler):
         if kind is deque or is_namedtuple(kind):
             return [*value]
         # A library's classes may note the time, as the messages of an agent do.
-        if is_own_module(getattr(sys.modules.get(kind.__module__), "__dict__", {}), self._workflow):
+        if is_own_class(kind, self._workflow):
             if is_dataclass(kind):
                 return [getattr(value, each.name, None) for each in fields(kind) if each.compare]
             if is_model(kind):

@@ -1,6 +1,6 @@
 """Calls a workflow function in a dry run, which replays its history and stops at the first new call."""
 
-from typing import Any
+from typing import Any, cast
 
 from django.utils.functional import cached_property
 
@@ -49,7 +49,13 @@ def call_dry(body: Body) -> Any:
     """Call the function, and return its result. Its queries run on this thread."""
     observed_calls.start()
     watch_connections()
-    return call_on_new_loop(body.acall) if body.declaration.is_async else body.call()
+    context = cast(DryContext, body.context)
+    try:
+        context.result = call_on_new_loop(body.acall) if body.declaration.is_async else body.call()
+    except BaseException as error:
+        context.error = error
+        raise
+    return context.result
 
 
 class NoWriter(Writer):
@@ -74,6 +80,8 @@ class DryHost(Host):
 class DryContext(WorkflowContext):
     is_dry_run = True
     stopped_at: EndOfHistory | None = None
+    result: Any = None  # what the function has returned
+    error: BaseException | None = None  # or else raised
 
     def find(self, number: int, name: str, called: str = "") -> StoredCheckpoint | None:
         recorded = super().find(number, name, called)

@@ -9,6 +9,7 @@ from itertools import count
 
 import pydantic
 import pytest
+from pydantic_ai.messages import UserPromptPart
 
 from django_durable import Fail, Status, asleep, now, sleep, step, uuid4, workflow
 from django_durable.exceptions import InvalidOption
@@ -144,6 +145,27 @@ def test_so_does_one_that_abandons_a_task_or_fails_in_a_step():
     runs = [workflow(race).enqueue(), enqueue(lambda: give_up())]
     drain()
     assert [run.status for run in runs] == [Status.SUCCEEDED, Status.FAILED]
+
+
+def test_so_does_one_that_shares_a_semaphore_with_other_runs():
+    limit = asyncio.Semaphore(1)
+
+    async def fetch(number):
+        async with limit:
+            await record.acall(number)
+
+    async def body():
+        await asyncio.gather(*map(fetch, range(3)))
+
+    run = enqueue(body)
+    drain()
+    assert run.status == Status.SUCCEEDED
+
+
+def test_so_does_one_that_returns_objects_in_which_a_library_has_noted_the_time():
+    run = enqueue(lambda: [UserPromptPart("Hello")])
+    drain()
+    assert run.status == Status.SUCCEEDED
 
 
 @pytest.mark.parametrize("execute", [drain, lambda **options: advance(1, **options)])

@@ -124,16 +124,25 @@ def _has_changed(container: Any, before: list[Any]) -> bool:
     if type(container) is defaultdict:  # Merely reading a missing key adds it.
         old = _to_dict(before)
         now = _list_members({key: each for key, each in container.items() if key in old or each})
-    return len(now) != len(before) or not all(map(_is_equal, now, before, strict=True))
+    return len(now) != len(before) or not all(map(is_equal, now, before, strict=True))
 
 
 def _are_same(now: list[Any], before: list[Any]) -> bool:
     return len(now) == len(before) and all(map(is_, now, before, strict=True))
 
 
-def _is_equal(one: Any, other: Any) -> bool:
+def is_equal(one: Any, other: Any) -> bool:
+    """Return whether two values are the same object, or are data of one type with the same contents."""
+    if one is other:
+        return True
     kind = type(one)
-    return one is other or (kind is type(other) and type(kind) is type and kind in SCALARS and one == other)
+    is_data = (
+        kind is tuple or kind in COLLECTIONS or _list_fields(kind) or (type(kind) is type and kind in SCALARS)
+    )
+    try:
+        return bool(is_data and kind is type(other) and one == other)
+    except RecursionError, TypeError, ValueError:  # It contains itself, or something like an array.
+        return False
 
 
 def _list_fields(kind: type) -> tuple[str, ...]:
@@ -142,10 +151,13 @@ def _list_fields(kind: type) -> tuple[str, ...]:
 
 @lru_cache(maxsize=1024)
 def _list_data_fields(kind: Any) -> tuple[str, ...]:
-    """Return the fields of a dataclass or a pydantic model, without those that look like a cache."""
-    if is_dataclass(kind):
-        return tuple(each.name for each in fields(kind) if each.init and each.compare and each.name[0] != "_")
-    return tuple(kind.model_fields) if is_model(kind) else ()
+    """Return the attributes that hold the data of a dataclass or a pydantic model, but not its caches.
+
+    An object that has an identity of its own or owns a resource isn't data, and so has none.
+    """
+    if is_dataclass(kind) and kind.__eq__ is not object.__eq__ and not hasattr(kind, "__del__"):
+        return tuple(each.name for each in fields(kind) if each.compare and not each.name.startswith("_"))
+    return (*kind.model_fields, "__pydantic_fields_set__", "__pydantic_extra__") if is_model(kind) else ()
 
 
 def _is_frozen(kind: Any) -> bool:

@@ -86,8 +86,16 @@ def _note_rows(frame: FrameType, _: None) -> None:
         owner.note_query(rows)
 
 
+def _note_bulk_create(frame: FrameType, rows: list[Model]) -> None:
+    if (owner := owner_here.get()) is not None and (
+        created := [each for each in rows if type(each) is not Reference]
+    ):
+        owner.note_query(created)
+
+
 compat.connect_first(post_save, _note_save)
 after_calls("django.db.models.base:Model.refresh_from_db", _note_refresh)
+after_calls("django.db.models.query:QuerySet.bulk_create", _note_bulk_create)
 after_calls("django.db.models.query:QuerySet.bulk_update", _note_bulk_update)
 after_calls("django.db.models.query:QuerySet.update", _note_update)
 after_calls(compat.FETCH_ROWS, _note_rows)

@@ -32,7 +32,7 @@ from django_durable.workflows.runtime.effects import (
     find_seal,
     is_mode_for_writing,
 )
-from django_durable.workflows.runtime.own_code import is_own_module
+from django_durable.workflows.runtime.own_code import is_own_class, is_own_module
 from django_durable.workflows.runtime.seals import FullSeal
 
 NO_ARGUMENT = sys.monitoring.MISSING
@@ -153,14 +153,15 @@ class Call:
 
     @property
     def values(self) -> Iterator[object]:
-        """The constants and the local variables in the call's expression."""
+        """The constants and the variables in the call's expression."""
         for each in self._instructions:
             if each.opcode in dis.hasconst:
                 yield each.argval
+            elif each.opname == "LOAD_GLOBAL":
+                yield self._frame.f_globals.get(each.argval)
             elif each.opcode in dis.haslocal:
-                yield from map(
-                    self._frame.f_locals.get, each.argval if type(each.argval) is tuple else [each.argval]
-                )
+                names = each.argval if type(each.argval) is tuple else [each.argval]
+                yield from map(self._frame.f_locals.get, names)
 
 
 def _get_start(instruction: dis.Instruction) -> tuple[int, int]:
@@ -168,16 +169,26 @@ def _get_start(instruction: dis.Instruction) -> tuple[int, int]:
     return positions.lineno or 0, positions.col_offset or 0
 
 
-def _check_default_factories(frame: FrameType) -> None:
+def _check_new_model(frame: FrameType) -> None:
+    if (seal := find_seal()) is not None:
+        _check_default_factories(seal, type(frame.f_locals["self"]), frame.f_locals["data"])
+
+
+def _check_validation(frame: FrameType) -> None:
+    if (seal := find_seal()) is not None and type(given := frame.f_locals["obj"]) is dict:
+        _check_default_factories(seal, frame.f_locals["cls"], given)
+
+
+def _check_default_factories(seal: FullSeal, model: Any, given: dict[str, Any]) -> None:
     """Check the factories that a pydantic model of the project is about to call from compiled code."""
-    if (seal := find_seal()) is None:
+    if not is_own_class(model, seal.context.run.name):
         return
-    kind, given = type(frame.f_locals["self"]), frame.f_locals["data"]
-    if is_own_module(getattr(sys.modules.get(kind.__module__), "__dict__", {}), seal.context.run.name):
-        for name, field in kind.model_fields.items():
-            if field.default_factory is not None and name not in given and field.alias not in given:
-                _check(seal, field.default_factory, NO_ARGUMENT, None)
+    for name, field in model.model_fields.items():
+        alias = field.validation_alias or name  # It may also be an object with several names or a path.
+        if field.default_factory and type(alias) is str and name not in given and alias not in given:
+            _check(seal, field.default_factory, NO_ARGUMENT, None)
 
 
 observed_calls.report_calls_to(_check_call)
-observed_calls.before_calls("pydantic.main:BaseModel.__init__", _check_default_factories, is_optional=True)
+observed_calls.before_calls("pydantic.main:BaseModel.__init__", _check_new_model, is_optional=True)
+observed_calls.before_calls("pydantic.main:BaseModel.model_validate", _check_validation, is_optional=True)

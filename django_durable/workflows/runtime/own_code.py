@@ -8,6 +8,7 @@ isn't recorded, so each replay starts it again. If a library's is taken for the 
 fires in a replay before the library's deadline.
 """
 
+import sys
 import sysconfig
 from functools import lru_cache
 from pathlib import PurePath
@@ -32,6 +33,10 @@ def is_own_code(frame: FrameType) -> bool:
 def is_own_module(namespace: dict[str, Any], workflow: str) -> bool:
     """Like `is_own_code()`, for a module's globals. Generated code, such as a dataclass's, shares those."""
     return _is_own(namespace.get("__name__") or "", namespace.get("__file__") or "", workflow)
+
+
+def is_own_class(kind: type, workflow: str) -> bool:
+    return is_own_module(getattr(sys.modules.get(kind.__module__), "__dict__", {}), workflow)
 
 
 def _is_own(module: str, path: str, workflow: str | None) -> bool:

@@ -16,7 +16,10 @@ from django_durable.workflows.runtime.lines import UNKNOWN_LINE, find_current_li
 from django_durable.workflows.runtime.refusals import refuse
 from django_durable.workflows.runtime.starters import find_starter
 
-UNDER_PATCH = " This run has passed that line before, so make the change under a patch()."
+UNDER_PATCH = (
+    " This run has passed that line before, so add the new call under a patch(), and let its old branch use "
+    "a fixed value or do nothing."
+)
 
 
 class DatabaseSeal:

@@ -9,44 +9,35 @@ import linecache
 from collections.abc import Iterator
 from hashlib import sha256
 from inspect import unwrap
-from typing import Any, NamedTuple
+from typing import Any
 
 from django_durable.core.headers import CHANGED_ARGUMENT_HEADER
 from django_durable.declarations.registry import Call, StepDeclaration
 from django_durable.exceptions import UnsavedChanges
 from django_durable.exceptions.messages import find_definition
 from django_durable.workflows.calls.base import add_headers
-from django_durable.workflows.instances.containers import Containers
+from django_durable.workflows.instances.containers import Containers, is_equal
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.refusals import refuse
 
-RETURN_OR_COPY = "Return the changed value and use that in the workflow, or change a copy."
-COPY = "Change a copy. If the workflow needs the change, make it there or in a step that returns the value."
-RECORDED = " Once the step's file has changed, a retry continues after this call, without repeating it."
+CHANGED = (
+    "changed its argument {!r} without returning it, but a replay skips the step. Change a copy instead. If "
+    "the workflow needs the change, make it there, or in a new step that returns the value. This run keeps "
+    "the step's recorded result, and a retry continues after it once you have edited the step's file."
+)
 
 
-class ChangedArgument(NamedTuple):
-    name: str
-    value: Any
-    is_result: bool = (
-        False  # whether it is recorded as the step's result, as the repaired step would return it
-    )
-
-
-def find_changed(
-    step: StepDeclaration, call: Call, containers: Containers, result: Any
-) -> list[ChangedArgument]:
-    """Return the arguments in which the step has changed something that isn't part of its result."""
+def find_changed(step: StepDeclaration, call: Call, containers: Containers, result: Any) -> str | None:
+    """Return the name of an argument in which the step has changed something that isn't in its result."""
     if not (changed := containers.list_changed()):
-        return []
+        return None
     returned = Containers([result])
     lost = [each for each in changed if each not in returned]
-    found = []
     for name, value in _name_arguments(step, call):
         parts = Containers([value])
-        if any(each in parts for each in lost) and not (type(result) is type(value) and result == value):
-            found.append(ChangedArgument(name, value))
-    return found
+        if any(each in parts for each in lost) and not is_equal(result, value):
+            return name
+    return None
 
 
 def _name_arguments(step: StepDeclaration, call: Call) -> Iterator[tuple[str, Any]]:
@@ -56,27 +47,21 @@ def _name_arguments(step: StepDeclaration, call: Call) -> Iterator[tuple[str, An
     yield from kwargs.items()
 
 
-def refuse_change(
-    context: WorkflowContext, number: int, step: StepDeclaration, changed: ChangedArgument
-) -> Any:
+def refuse_change(context: WorkflowContext, number: int, step: StepDeclaration, name: str) -> BaseException:
     """Stop the run after the step's checkpoint has been committed, and return the exception to raise."""
-    add_headers(
-        context, {CHANGED_ARGUMENT_HEADER: [int(number), _hash_file(step), changed.name, changed.is_result]}
-    )
-    return _refuse(context, step, changed.name, is_result=changed.is_result)
+    add_headers(context, {CHANGED_ARGUMENT_HEADER: [int(number), _hash_file(step), name]})
+    return _refuse(context, step, name)
 
 
 def check_repaired(context: WorkflowContext, number: int, step: StepDeclaration) -> None:
     """In a replay, stop the run again if this call was refused, and the step's code is still the same."""
-    refused, checksum, name, is_result = context.run.headers[CHANGED_ARGUMENT_HEADER]
+    refused, checksum, name = context.run.headers[CHANGED_ARGUMENT_HEADER]
     if number == refused and checksum == _hash_file(step):
-        raise _refuse(context, step, name, is_result=is_result)
+        raise _refuse(context, step, name)
 
 
-def _refuse(context: WorkflowContext, step: StepDeclaration, name: str, *, is_result: bool) -> BaseException:
-    problem = f"changed its argument {name!r}, which a replay would not do again."
-    advice = (RETURN_OR_COPY if is_result else COPY) + RECORDED
-    return refuse(context, UnsavedChanges(step.name, find_definition(step.function), f"{problem} {advice}"))
+def _refuse(context: WorkflowContext, step: StepDeclaration, name: str) -> BaseException:
+    return refuse(context, UnsavedChanges(step.name, find_definition(step.function), CHANGED.format(name)))
 
 
 def _hash_file(step: StepDeclaration) -> str:

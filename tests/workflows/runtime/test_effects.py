@@ -50,6 +50,7 @@ from tests.testapp.models import Customer, Ledger
 
 pytestmark = pytest.mark.django_db
 
+APPEND = "a"
 MAIL = ("Welcome", "", "shop@example.org", ["ada@example.org"])
 
 
@@ -145,6 +146,7 @@ REFUSED = {
         lambda: open("old", "w"),  # noqa: SIM115
         lambda: open(Path("new"), encoding="utf-8", mode="a"),  # noqa: SIM115
         lambda: write("r+"),
+        lambda: open("old", APPEND),  # noqa: SIM115
         lambda: Path("old").write_text("lost"),
         lambda: Path("old").unlink(),
         lambda: os.remove("old"),
@@ -167,6 +169,7 @@ REFUSED = {
         lambda: Visit(datetime.min).is_today,
         lambda: Event(day=date.min),
         lambda: Event(time=0),
+        lambda: Event.model_validate({"time": 0}),
     ],
     "used a random value": [
         lambda: uuid.uuid4(),

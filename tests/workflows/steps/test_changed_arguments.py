@@ -26,7 +26,7 @@ Pair = namedtuple("Pair", ["name", "lines"])
 @dataclass(slots=True)
 class Invoice:
     lines: list = field(default_factory=list)
-    total: int = 20
+    total: int = field(default=20, init=False)
 
 
 @dataclass(frozen=True)
@@ -110,11 +110,39 @@ def test_each_attempt_gets_the_original_and_only_the_result_has_the_change(execu
         (lambda: ["a"], lambda value: [value.append("b"), list(value)][1]),
         (lambda: ["a"], lambda value: [value.append("b"), value.pop()]),
         (lambda: {"name": "ada"}, lambda value: value.update(name=" ada ".strip())),
+        (lambda: {"tags": ["a"]}, lambda value: value.update(tags=list(value["tags"]))),
         (lambda: Order([1]), lambda value: value.size),
     ],
 )
 def test_a_returned_or_harmless_change_is_accepted(execute, build, use):
     assert execute(use, build).result()[1] == build()
+
+
+def test_a_retry_knows_which_fields_of_a_pydantic_model_were_given(execute):
+    def update(cart):
+        given = cart.model_dump(exclude_unset=True)
+        if step_context().attempt == 1:
+            cart.total = 0
+            raise ConnectionError
+        return given
+
+    assert execute(update, Cart, max_attempts=2, interval=0).result()[0] == {}
+
+
+def test_an_async_workflow_does_not_copy_an_object_with_an_identity():
+    @dataclass(eq=False)
+    class Client:
+        token: str = ""
+
+    client = Client()
+    is_same = step(name="is_same")(lambda given: given is client)
+
+    async def body():
+        return await is_same.acall(client)
+
+    run = workflow(body).enqueue()
+    drain()
+    assert run.result() is True
 
 
 def test_reading_a_missing_key_of_a_defaultdict_is_no_change():
@@ -234,7 +262,7 @@ class TestRepairs:
     @pytest.mark.parametrize(
         "repair",
         [
-            {"change": "return [*lines, 'shipping']", "call": "lines = add_shipping(lines)"},
+            {"change": "pass", "call": "add_shipping(lines); lines = step(lambda: [*lines, 'shipping'])()"},
             {
                 "change": "list(lines).append('shipping')",
                 "call": "add_shipping(lines); lines += ['shipping']",
@@ -244,7 +272,7 @@ class TestRepairs:
     def test_either_repair_finishes_the_run_without_repeating_the_effect(self, deploy, repair):
         run = deploy(**self.BROKEN).enqueue()
         drain()
-        assert "Return the changed value" in run.record.error
+        assert "Change a copy" in run.record.error
         deploy(**repair)
         self.restart(run)
         assert (run.result(timeout=0), self.effects) == (["book", "shipping"], ["booked"])
