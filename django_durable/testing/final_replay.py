@@ -19,6 +19,8 @@ from time import monotonic
 from typing import Any
 from uuid import UUID
 
+from django.db.transaction import atomic
+
 from django_durable.core import compat, formats
 from django_durable.core.run import Completed, Failed, Outcome, Run
 from django_durable.declarations.registry import Call, workflows
@@ -73,7 +75,7 @@ class FinalReplays:
         """Replay the run if this execution, which took `seconds`, has ended it."""
         hashes = self._hashes.pop(run.id, {})
         if _should_replay(run, outcome):
-            with _without_logs(), suppress(WorkflowNotFound):  # A step or a receiver may have deleted it.
+            with _without_logs():
                 if difference := _find_difference(run, outcome, hashes, 2 * seconds + PATIENCE, using):
                     self._problems.append(DIFFERS.format(name=run.name, difference=difference))
 
@@ -105,7 +107,10 @@ def _find_difference(run: Run, outcome: Outcome, hashes: dict[int, bytes], timeo
         context.host.on_call = compare
         context.stop.due = monotonic() + timeout
 
-    divergence = replay(run.id, using, prepare).divergence.rstrip(".")
+    divergence = ""
+    # In a transaction, the replay asks for no snapshot, which an ended run doesn't need. It may be deleted.
+    with atomic(using, savepoint=False), suppress(WorkflowNotFound):
+        divergence = replay(run.id, using, prepare).divergence.rstrip(".")
     if changed or not contexts:
         return next(iter(changed), divergence)
     return _compare_ends(contexts[0], outcome, divergence)

@@ -10,6 +10,7 @@ from django.apps import apps
 from django.db.models import F, QuerySet
 
 from django_durable import arecv, gather, in_batches, recv, sleep, step, wait_first, workflow
+from django_durable.payloads.lazy_instances import unsealed
 
 STEPS = 5
 ASKS = os.environ.get("BENCH_ORM") == "1"  # whether the steps of an agent use the ORM
@@ -141,7 +142,8 @@ def timed_job(due_at: float, seconds: float, asleep: float = 0) -> float:
     if asleep:
         due_at = read_clock() + asleep
         sleep(asleep)
-    late = time.time() - due_at
+    with unsealed():  # A step would add its own delay.
+        late = time.time() - due_at
     time.sleep(seconds)
     return late
 

@@ -80,11 +80,11 @@ def test_the_highest_priority_goes_next_and_woken_runs_go_first_within_it(wait, 
 
     for priority in (-50, 0, 50):
         job.using(priority=priority).enqueue(f"woken {priority}", waits=True)
-    drain()
+    drain(replay=False)
     for priority in (-60, 0, 100):
         job.using(priority=priority).enqueue(f"new {priority}")
     shift(120)
-    drain()
+    drain(replay=False)
     assert order == ["new 100", "woken 50", "woken 0", "new 0", "woken -50", "new -60"]
 
 

@@ -382,7 +382,7 @@ def test_erasing_a_customer_waits_for_a_failure_handler_that_needs_the_customers
     handler = workflow(name="apologize")(lambda run: seen.append(str(run.arguments()["target"])))
     transfer = workflow(name="transfer", on_failure=handler)(lambda target: recv("go"))
     run = transfer.using(about=bob).enqueue(ada)
-    drain()
+    drain(replay=False)
     run.cancel()
     assert finish(erase(ada))["row_deleted"]
     assert seen == [name]

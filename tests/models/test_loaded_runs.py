@@ -94,7 +94,7 @@ def test_a_new_ordered_run_does_not_overtake_delayed_ones_after_loaddata(tmp_pat
     call_command("loaddata", str(tmp_path / "runs.json"), verbosity=0)
     book.enqueue("closed")
     shift(60)
-    drain()
+    drain(replay=False)
     assert book.events == ["opened", "paid", "closed"]
 
 
@@ -113,6 +113,6 @@ def test_a_data_only_restore_keeps_all_runs_and_their_order(book):
             with cursor.copy(f"COPY public.{table} FROM STDIN") as copy:
                 copy.write(b"".join(reversed(rows)))
     shift(60)
-    drain()
+    drain(replay=False)
     assert unique.result(timeout=0) == 1
     assert book.events == ["opened", "paid", "closed"]

@@ -282,7 +282,7 @@ def test_calling_get_event_on_a_job_does_not_stop_a_retried_task_from_enqueueing
             raise Snooze(3600)
 
     declare(start).enqueue()
-    drain()
+    drain(replay=False)
     shift(3601)
-    drain()
+    drain(replay=False)
     assert seen == [1, 2]

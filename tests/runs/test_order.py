@@ -39,7 +39,7 @@ class Receiver:
 
     def receive(self):
         self.is_up = True
-        drain()
+        drain(replay=False)
         return self.events
 
 
@@ -50,7 +50,7 @@ def receiver(monkeypatch):
         monkeypatch.setattr(module, "BATCH", 5)
     receiver = Receiver()
     receiver.parent.enqueue()
-    drain()
+    drain(replay=False)
     return receiver
 
 
@@ -72,7 +72,7 @@ def test_forks_keep_the_order_when_they_are_retried_in_turn(receiver):
     ids = receiver.list_newest_first()
     copies = control.fork(ids)
     assert [control.handle(copy).record.forked_from for copy in copies] == ids
-    drain()
+    drain(replay=False)
     control.retry(copies)
     assert receiver.receive() == EVENTS
 
@@ -84,7 +84,7 @@ def test_the_retry_of_a_parent_keeps_the_order_of_its_children(receiver):
 
 def test_children_that_are_retried_through_their_parent_stay_before_a_later_run(receiver):
     later = receiver.deliver.enqueue("later")
-    drain()
+    drain(replay=False)
     control.retry([later, *control.list_workflows(name="parent")])
     assert receiver.receive() == [*EVENTS, "later"]
 
@@ -115,6 +115,6 @@ def test_the_action_on_selected_runs_keeps_the_order(receiver, admin_client):
 def test_other_runs_are_retried_in_the_given_order():
     receiver = Receiver()
     ids = [receiver.deliver.using(ordered=False).enqueue(event).id for event in range(3)]
-    drain()
+    drain(replay=False)
     control.retry([ids[2], ids[0], ids[1]])
     assert receiver.receive() == [2, 0, 1]

@@ -62,14 +62,14 @@ def test_ordered_runs_keep_their_order_across_retries_and_waits_without_blocking
     events = ["flaky", "sleeps", "waits", "last"]
     runs = [apply.using(priority=priority).enqueue(1, event) for priority, event in enumerate(events)]
     apply.enqueue(2, "other")
-    drain()
+    drain(replay=False)
     assert applied == ["other"]
     for _ in range(3):
         shift(61)
-        drain()
+        drain(replay=False)
     assert applied == ["other", "flaky", "sleeps"]
     send(runs[2], None)
-    drain()
+    drain(replay=False)
     assert applied == ["other", *events]
     assert not Turn.objects.exists()
 
@@ -82,10 +82,10 @@ def test_bulk_enqueued_runs_and_children_execute_in_order_within_each_limit_key(
 
     apply.enqueue_many([((1, "sleeps"), {}), ((2, "x"), {}), ((1, "b"), {})])
     parent.enqueue()
-    drain()
+    drain(replay=False)
     assert applied == ["x", "y"]
     shift(61)
-    drain()
+    drain(replay=False)
     assert applied[2:] == ["sleeps", "b", "c", "d"]
 
 
@@ -478,9 +478,9 @@ def test_a_run_that_enqueues_a_duplicate_of_itself_finishes_before_the_duplicate
 
     own = itself.using(deduplication_id="d", on_duplicate=policy)
     own.enqueue(1)
-    drain()
+    drain(replay=False)
     shift(61)
-    drain()
+    drain(replay=False)
     assert ended == [1, 2]
 
 

@@ -47,7 +47,7 @@ def fail_before(last, attempt):
 
 
 def finish(run):
-    advance(3600)
+    advance(3600, replay=False)
     assert violations("default") == []
     return run.result(timeout=0)
 
@@ -97,7 +97,7 @@ def test_a_task_that_starts_again_without_using_an_attempt_repeats_no_workflow(e
             disturbances.pop()()
 
     run = enqueue_task(body)
-    drain()
+    drain(replay=False)
     if run.status == Status.FAILED:
         run.retry()
     finish(run)
@@ -107,7 +107,7 @@ def test_a_task_that_starts_again_without_using_an_attempt_repeats_no_workflow(e
 def test_enqueue_many_inserts_its_runs_in_one_statement(enqueue_task):
     enqueue_task(lambda attempt: ENQUEUES["enqueue_many"](range(50)))
     with CaptureQueriesContext(connection) as queries:
-        drain(most=100)
+        drain(most=100, replay=False)
     inserts = [each for each in queries if re.search("INTO durable_workflow_status|insert_runs", each["sql"])]
     assert (len(done), len(inserts)) == (50, 1)
 
@@ -117,7 +117,7 @@ def test_the_ids_outlast_a_new_secret_key_and_their_salt_is_encrypted_and_not_sh
 ):
     settings.DURABLE = {"SERIALIZER": "tests.releases.stored_encrypted.encrypted"}
     run = enqueue_task(lambda attempt: [deliver.enqueue("a").id, fail_before(2, attempt)])
-    drain()
+    drain(replay=False)
     salt = StreamEntry.objects.get()
     assert salt.serialization == "stored"
     page = admin_client.get(f"/admin/durable/workflowstatus/{run.id}/change/").text
@@ -131,9 +131,9 @@ def test_the_ids_outlast_a_new_secret_key_and_their_salt_is_encrypted_and_not_sh
 @pytest.mark.parametrize("again", [lambda run: run.rewind(1), lambda run: run.fork()], ids=["rewind", "fork"])
 def test_a_rewind_and_a_fork_repeat_the_workflows(enqueue_task, how, again):
     run = enqueue_task(lambda attempt: ENQUEUES[how]("a"))
-    drain()
+    drain(replay=False)
     again(run)
-    drain()
+    drain(replay=False)
     assert done == ["a", "a"]
 
 
@@ -225,5 +225,5 @@ def test_a_workflow_outlasts_the_timeout_of_the_task_that_has_enqueued_it(enqueu
         later.enqueue_many([(("reminder",), {})])[0].id if is_many else later.enqueue("reminder").id
     )
     scripts.call.using(timeout=60).enqueue("remind")
-    advance(timedelta(days=4))
+    advance(timedelta(days=4), replay=False)
     assert done == ["reminder"]

@@ -235,7 +235,7 @@ class TestReadsAndCommands:
             done.append("continued")
 
         run = enqueue_task(body)
-        drain()
+        drain(replay=False)
         retry()
         with pytest.raises(WorkflowCancelled, match="obsolete"):
             run.result()

@@ -55,7 +55,7 @@ def reusing():
 
 @workflow(name="wander")
 def wander():
-    wander_off()
+    step(wander_off)()
 
 def wander_off():
     os.chdir(tempfile.mkdtemp(dir=os.path.dirname(__file__)))

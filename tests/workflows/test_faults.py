@@ -46,7 +46,7 @@ def execute(statement):
 def settle():
     for _ in range(3):
         shift(3600)
-        drain()
+        drain(replay=False)
 
 
 def enqueue_as(kind, work, attempts=1):

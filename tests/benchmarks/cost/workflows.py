@@ -6,10 +6,12 @@ import time
 from django.contrib.auth.models import Group
 
 from django_durable import step, workflow
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.tasks import task
 from tests.benchmarks.cost import counter
 
 
+@unsealed()
 def record_time() -> None:
     with open(os.environ["BENCH_TIMES"], "a") as file:
         print(time.time(), counter.read(), file=file)

@@ -17,6 +17,7 @@ from django.db import connection, transaction
 from django.db.models import Max
 
 from django_durable import gather, recv, send, sleep, step, workflow, workflow_id
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.signals import transition
 from example_project.database import database
 from tests.benchmarks.crew import rest
@@ -141,12 +142,14 @@ def sleeper() -> None:
 def sleep_briefly(seconds: float) -> float:
     """Return the time at which the body continued."""
     sleep(seconds)
-    return time.time()
+    with unsealed():  # A step would add its own delay.
+        return time.time()
 
 
 @workflow
 def report_delay(since: float) -> None:
-    measures.report_delay(since)
+    with unsealed():
+        measures.report_delay(since)
 
 
 def install() -> None:

@@ -12,6 +12,7 @@ from django.utils import timezone, translation
 
 from django_durable import Snooze, control, sleep, step, workflow_id
 from django_durable.models import WorkflowStatus
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.testing import drain, shift
 from tests.support.context import TenantHook, tenant
 
@@ -123,7 +124,7 @@ class Case:
         if seconds:
             shift(seconds)
             self.elapsed += seconds
-        drain()
+        drain(replay=False)
 
     def linger(self, seconds):
         """Keep the executing run unfinished for a time. A task can't sleep, so it snoozes once."""
@@ -172,5 +173,6 @@ def name_function(name, function):
     return function
 
 
+@unsealed()  # A workflow function builds the options too.
 def to_time(seconds):
     return timezone.now() + timedelta(seconds=seconds)

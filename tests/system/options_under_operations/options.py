@@ -107,9 +107,9 @@ def a_later_call_waits_for_it(case):
 @promise(using={"queue": "mail"})
 def only_its_queue_starts_it(case):
     shift(MINUTE)
-    drain(*Queue.objects.exclude(name="mail").values_list("name", flat=True))
+    drain(*Queue.objects.exclude(name="mail").values_list("name", flat=True), replay=False)
     assert not case.starts
-    drain("mail")
+    drain("mail", replay=False)
     assert case.starts
 
 

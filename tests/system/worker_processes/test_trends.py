@@ -18,6 +18,7 @@ from django_durable import control, in_batches, instrumentation, sleep, step, wo
 from django_durable.database.statements import ClockTimestamp
 from django_durable.inspection.history import Timeline
 from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.payloads.lazy_instances import unsealed
 from django_durable.signals import transition
 from tests.support.commands import read_trends
 from tests.support.waiting import until
@@ -115,6 +116,7 @@ def test_an_isolated_task_starts_when_its_process_is_ready(timed, start):
 
 def test_a_result_that_a_lock_holds_up_does_not_make_the_start_late(timed):
     @workflow
+    @unsealed()
     def lock_own_run():
         other.connection.execute("BEGIN; SELECT FROM durable_workflow_status FOR UPDATE")
         threading.Timer(PAUSE, other.connection.execute, ["ROLLBACK"]).start()

@@ -429,7 +429,7 @@ def test_a_parent_can_catch_its_childs_failure_whatever_the_exception_type(drain
             return "seen"
 
     run = (aparent if is_async else parent).enqueue()
-    drain()
+    drain(replay=False)
     assert run.result() == "seen"
     assert tries == [1]
 

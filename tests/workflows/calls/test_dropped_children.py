@@ -66,12 +66,12 @@ def again(drain, body, by_order):
     """Run it to its failure, and again once the cause is gone."""
     with fail_step(charge, ValueError("declined")):
         run = body.using(max_attempts=1 if by_order else 2).enqueue()
-        drain()
+        drain(replay=False)
     if by_order:
         run.retry()
     for _ in range(3):
         end_delays()
-        drain()
+        drain(replay=False)
     return run
 
 
@@ -188,10 +188,10 @@ def test_a_rewound_call_starts_a_new_child_with_the_current_arguments(drain, tol
         return tell(number())
 
     run = order.enqueue()
-    drain()
+    drain(replay=False)
     for _ in range(3):
         run.rewind(1)
-        drain()
+        drain(replay=False)
     assert run.result() == "told 3"
     assert told == [0, 1, 2, 3]
     assert children(run) == ["-2", "-2.2", "-2.3", "-2.4"]
@@ -220,10 +220,10 @@ def test_a_rewind_resumes_a_failed_child_only_if_the_child_has_an_explicit_id(dr
         return fails(what) if pinned is None else fails.using(id=pinned)(what)
 
     run = order.enqueue()
-    drain()
+    drain(replay=False)
     assert run.status == Status.ERROR
     run.rewind(1)
-    drain()
+    drain(replay=False)
     assert run.result() == calls[-1]
     assert seen == calls
 
@@ -251,10 +251,10 @@ def test_a_run_that_takes_the_id_of_a_deleted_one_starts_its_own_children(drain,
         return tell(what)
 
     run = order.using(id="o").enqueue("old")
-    drain()
+    drain(replay=False)
     run.delete()
     run = order.using(id="o").enqueue("new")
-    drain()
+    drain(replay=False)
     assert run.result() == "told new"
     assert told == ["old", "new"]
 
@@ -286,7 +286,7 @@ def test_enqueue_many_picks_new_child_ids_if_an_unrelated_run_takes_one_of_them_
     WorkflowFactory(id="order-7-1-1", name=tell.name, status=Status.SUCCESS)
     strangers.append("order-7-1.2-2")
     run = parent.using(id="order-7").enqueue()
-    drain()
+    drain(replay=False)
     assert run.result() == ["told a", "told b", "told c"]
     assert children(run) == ["-1.3-1", "-1.3-2", "-1.3-3"]
     assert sorted(told) == ["a", "b", "c"]

@@ -62,9 +62,9 @@ def test_a_replay_raises_workflow_not_found_again_even_if_the_missing_run_now_ex
 
     answers.using(id="there").enqueue()
     run = looks.enqueue()
-    drain()
+    drain(replay=False)
     answers.using(id="late").enqueue()
-    drain()
+    drain(replay=False)
     send(run.id, None, "go on")
     drain()
     assert run.status == Status.SUCCESS

@@ -115,9 +115,9 @@ def test_a_retry_repeats_only_the_children_that_had_failed(way):
         await way([child] * 5)
 
     run = parent.enqueue()
-    drain()
+    drain(replay=False)
     control.retry(run)
-    drain()
+    drain(replay=False)
     assert run.status == Status.SUCCESS
     assert sorted(calls[5:]) == [calls[1], calls[3]]
 

@@ -169,11 +169,11 @@ def park_orders():
     interrupted = [id for id, point in POINTS.items() if point.kind in (STOPPED, CUT_OFF)]
 
     enqueue(id for id in POINTS if id in late)
-    drain()
+    drain(replay=False)
     shift(DAY)
     pack(id for id in waiting if id in late and POINTS[id].call != "recv")
     enqueue(id for id in waiting if id not in late)
-    drain()
+    drain(replay=False)
 
     hosts = defaultdict(lambda: Host(Writer("default")))  # a worker for each order and its children
     pack(id for id in interrupted if id in late)
@@ -205,4 +205,4 @@ def send_messages(topic):
 def let_runs_finish():
     for _ in ("the wait that has begun", "a sleep that begins after it"):
         shift(DAY)
-        drain()
+        drain(replay=False)

@@ -230,9 +230,11 @@ def test_a_replay_detects_a_changed_model_argument_without_loading_its_row(finis
 def test_a_step_that_mutates_or_deletes_its_argument_is_accepted_on_replay(finish):
     apply = step(name="apply")(lambda value, method: getattr(value, method)())
 
+    clear = step(name="clear")(lambda items: items.clear() or items)
+
     def calls(stored):
         apply(stored, "delete")
-        apply([1], "clear")
+        clear([1])
         mail(stored, now())
 
     assert not finish(begin(calls, Customer.objects.create()))

@@ -40,14 +40,14 @@ def deploy(function):
 
 def begin(function):
     run = deploy(function).enqueue()
-    drain()
+    drain(replay=False)
     assert run.status == "WAITING"
     return run
 
 
 def wake(run):
     send(run, None)
-    drain()
+    drain(replay=False)
 
 
 def test_a_run_keeps_the_result_of_a_task_that_was_renamed_after_it_ended(monkeypatch):

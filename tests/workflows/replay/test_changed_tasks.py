@@ -8,6 +8,7 @@ import pytest
 from django_durable import Status, apatch, arecv, control, keyed, recv, send, sleep, step, workflow
 from django_durable.exceptions import CallLeftBehind, UnexpectedStep
 from django_durable.testing import freeze
+from tests.support.lenient_runs import begin_in_0_12
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 hits: list[str] = []
@@ -231,7 +232,7 @@ def test_a_replay_waits_for_an_asyncio_task_that_is_slow_to_reach_its_recorded_s
     async def staggered():
         await asyncio.gather(late(), listen())
 
-    run = staggered.enqueue()
+    run = begin_in_0_12(staggered.enqueue())  # A later run can't start a program.
     drain()
     send(run, None)
     drain()

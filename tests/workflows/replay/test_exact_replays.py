@@ -10,6 +10,7 @@ import django_durable as durable
 from django_durable import Handle, Status, arecv, control, recv, send, step, workflow
 from django_durable.exceptions import ArgumentsChanged, CallLeftBehind, NeedsStep, UnexpectedStep
 from django_durable.testing import advance, drain
+from tests.support.lenient_runs import begin_in_0_12
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
@@ -127,7 +128,7 @@ def test_an_async_workflow_cannot_hide_a_changed_argument():
     assert run.status == Status.DELAYED
 
 
-def test_the_clock_and_the_spelling_of_a_call_may_change():
+def test_the_spelling_of_a_call_may_change_and_in_a_run_of_0_12_the_clock():
     def before():
         mail("hello", timezone.now())
         child.enqueue("hello")
@@ -137,7 +138,7 @@ def test_the_clock_and_the_spelling_of_a_call_may_change():
         child.enqueue(text="hello", copies=1)
 
     begin = before
-    run = workflow(name="spelled")(lambda: (begin(), recv())).enqueue()
+    run = begin_in_0_12(workflow(name="spelled")(lambda: (begin(), recv())).enqueue())
     drain()
     begin = after
     send(run, None)

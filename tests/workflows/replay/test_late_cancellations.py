@@ -147,9 +147,9 @@ def test_a_step_that_catches_its_cancellation_returns_the_same_value_in_a_replay
         await arecv()
 
     run = find.enqueue()
-    drain()
+    drain(replay=False)
     send(run, None)
-    drain()
+    drain(replay=False)
     assert seen == ["partial", True] * 2
 
 
@@ -201,8 +201,8 @@ def test_a_step_whose_callbacks_were_cut_off_returns_after_the_results_that_over
     worker.await_ends(1)
     assert seen == [["overtook"]]
     recover_all()
-    drain()
+    drain(replay=False)
     send(run, None)
-    drain()
+    drain(replay=False)
     assert run.status == Status.SUCCESS
     assert [each for each in seen[1:] if each != "later"] == [["overtook", "booked", "later"]] * 2

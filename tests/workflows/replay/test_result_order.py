@@ -221,14 +221,14 @@ def test_concurrent_sleep_and_recv_calls_finish_in_their_original_order_on_repla
 
     run = racing.enqueue()
     with freeze() as clock:
-        drain_all()
+        drain_all(replay=False)
         send(run.id, "early", "before")
-        drain_all()
+        drain_all(replay=False)
         clock.shift(3600)
-        drain_all()
+        drain_all(replay=False)
         for topic in ("after", "last"):
             send(run.id, topic, topic)
-            drain_all()
+            drain_all(replay=False)
     assert run.result() == [["early", "slept", "after"], "last"]
     assert seen == [["early", "slept", "after"]] * 2
     assert control.replay(run.id).fits
@@ -252,13 +252,13 @@ def test_a_sleep_and_a_recv_that_become_ready_together_finish_in_the_same_order_
 
     run = racing.enqueue()
     with freeze() as clock:
-        drain_all()
+        drain_all(replay=False)
         clock.shift(3600)
         send(run.id, "a message", "topic")
-        drain_all()
+        drain_all(replay=False)
         clock.shift(3600)
         send(run.id, None, "last")
-        drain_all()
+        drain_all(replay=False)
     assert run.status == Status.SUCCESS
     assert len(seen) == 2
     assert seen[0] == seen[1]
@@ -344,9 +344,9 @@ def test_the_end_time_of_a_sleep_is_recorded_only_if_other_calls_run_concurrentl
 
     runs = [alone.enqueue(), beside.enqueue()]
     with freeze() as clock:
-        drain_all()
+        drain_all(replay=False)
         clock.shift(3600)
-        drain_all()
+        drain_all(replay=False)
     rows = [StepOutput.objects.get(workflow_id=run.id, name="durable.sleep") for run in runs]
     assert [row.completed_at.timestamp() >= float(row.output or 0) for row in rows] == [False, True]
 
@@ -388,11 +388,11 @@ def test_the_sets_that_wait_returns_have_the_same_order_in_each_replay_and_in_a_
         await arecv()
 
     run = racing.enqueue()
-    drain_all()
+    drain_all(replay=False)
     send(run, None)
-    drain_all()
+    drain_all(replay=False)
     run.fork(from_step=21)
-    drain_all()
+    drain_all(replay=False)
     assert seen == [seen[0]] * 3
 
 
@@ -454,7 +454,7 @@ def test_a_task_that_polls_with_sleep_zero_still_gets_the_result():
         return task.result()
 
     run = spinning.enqueue()
-    drain_all()
+    drain_all(replay=False)
     assert run.result() == "done"
 
 

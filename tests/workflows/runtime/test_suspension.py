@@ -135,8 +135,8 @@ def test_no_task_goes_on_because_its_run_is_suspended(wait):
         await wait(went_on)
 
     run = approve.enqueue()
-    drain()
+    drain(replay=False)
     assert (run.status, went_on) == (Status.WAITING, [])
     send(run, None)
-    drain()
+    drain(replay=False)
     assert (run.status, went_on) == (Status.SUCCESS, [True])

@@ -11,6 +11,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 from django_durable import arecv, asend, asleep, gather, recv, send, sleep, step, workflow, workflow_id
+from django_durable.payloads.lazy_instances import unsealed
 from tests.system.stress.soak.plan import CHILD_CALLS, child_ids
 
 SECONDS = {"step": 0.05, "slow": 2.0, "atomic": 0.05, "isolated": 0.3}
@@ -28,6 +29,7 @@ def note(*facts: object) -> None:
     os.close(record)
 
 
+@unsealed()
 def begin_execution() -> datetime:
     """Note which worker executes the workflow function, and since when."""
     since = datetime.now(UTC)
