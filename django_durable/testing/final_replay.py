@@ -9,20 +9,20 @@ import logging
 import pickle
 from collections import deque
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import fields
 from datetime import date, time, timedelta
 from decimal import Decimal
 from hashlib import sha256
 from pathlib import PurePath
 from time import monotonic
-from typing import Any
-from uuid import UUID
-
-from django.db.transaction import atomic
+from typing import Any, cast
+from uuid import UUID, uuid4
 
 from django_durable.core import compat, formats
+from django_durable.core.headers import Headers
 from django_durable.core.run import Completed, Failed, Outcome, Run
+from django_durable.core.states import Status
 from django_durable.declarations.registry import Call, workflows
 from django_durable.exceptions import (
     ControlFlow,
@@ -31,17 +31,19 @@ from django_durable.exceptions import (
     NotSerializable,
     PayloadTooLarge,
     PayloadUnreadable,
-    WorkflowNotFound,
 )
 from django_durable.exceptions.causes import walk_causes
-from django_durable.inspection.dry_run import OTHER_VALUE, replay
+from django_durable.inspection.dry_run import OTHER_VALUE, call_and_compare
+from django_durable.models import WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
 from django_durable.payloads.classes import is_dataclass, is_namedtuple
 from django_durable.payloads.outlines import build_outline
 from django_durable.payloads.pydantic_models import is_model
-from django_durable.workflows.dry_run import DryContext
+from django_durable.workflows.bodies.base import Body
+from django_durable.workflows.dry_run import DryContext, create_dry_body
 from django_durable.workflows.faults import is_deploy_error
+from django_durable.workflows.replay.history import read_history
 from django_durable.workflows.runtime.lines import find_current_line
 from django_durable.workflows.runtime.own_code import is_own_class
 
@@ -95,25 +97,40 @@ def _should_replay(run: Run, outcome: Outcome) -> bool:
 
 
 def _find_difference(run: Run, outcome: Outcome, hashes: dict[int, bytes], timeout: float, using: str) -> str:
+    if (body := _create_body(run, using)) is None:
+        return ""
     changed: list[str] = []
-    contexts: list[DryContext] = []
 
     def compare(run: Run, number: int, called: str, call: Call) -> None:
         if number in hashes and hashes[number] != _hash(call, run.name):
             changed.append(f"it called {called!r} ({find_current_line()}) with other arguments")
 
-    def prepare(context: DryContext) -> None:
-        contexts.append(context)
-        context.host.on_call = compare
-        context.stop.due = monotonic() + timeout
+    context = cast(DryContext, body.context)
+    context.host.on_call = compare
+    context.stop.due = monotonic() + timeout
+    cause, details = call_and_compare(body, _build_row(run, outcome)) or ("", "")
+    return changed[0] if changed else _compare_ends(context, outcome, (details or cause).rstrip("."))
 
-    divergence = ""
-    # In a transaction, the replay asks for no snapshot, which an ended run doesn't need. It may be deleted.
-    with atomic(using, savepoint=False), suppress(WorkflowNotFound):
-        divergence = replay(run.id, using, prepare).divergence.rstrip(".")
-    if changed or not contexts:
-        return next(iter(changed), divergence)
-    return _compare_ends(contexts[0], outcome, divergence)
+
+def _create_body(run: Run, using: str) -> Body | None:
+    """Return the body for a dry run, or None if the run has been deleted.
+
+    Loading its whole row in a read-only transaction would cost more than executing a short workflow.
+    """
+    rows = WorkflowStatus.objects.using(using).filter(pk=run.id)
+    for headers in rows.values_list("headers", flat=True):  # The execution may have added some.
+        run = run._replace(token=uuid4(), headers=Headers(headers), has_history=True, deadline_us=None)
+        return create_dry_body(workflows.get(run.name), run, read_history(run.id, using), using)
+    return None
+
+
+def _build_row(run: Run, outcome: Outcome) -> WorkflowStatus:
+    row = WorkflowStatus(id=run.id, name=run.name, serialization=run.serialization)
+    if isinstance(outcome, Completed):
+        row.status, row.output = Status.SUCCESS, outcome.output
+    elif isinstance(outcome, Failed):
+        row.status, row.error = Status.ERROR, outcome.error
+    return row
 
 
 def _compare_ends(context: DryContext, outcome: Outcome, divergence: str) -> str:

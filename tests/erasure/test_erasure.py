@@ -379,10 +379,11 @@ def test_a_workflow_can_erase_runs_whose_ids_are_its_own_arguments(ada, buy):
 
 def test_erasing_a_customer_waits_for_a_failure_handler_that_needs_the_customers_row(ada, bob):
     name, seen = str(ada), []
-    handler = workflow(name="apologize")(lambda run: seen.append(str(run.arguments()["target"])))
+    apologize = step(name="apologize")(lambda target: seen.append(str(target)))
+    handler = workflow(name="apologize")(lambda run: apologize(run.arguments()["target"]))
     transfer = workflow(name="transfer", on_failure=handler)(lambda target: recv("go"))
     run = transfer.using(about=bob).enqueue(ada)
-    drain(replay=False)
+    drain()
     run.cancel()
     assert finish(erase(ada))["row_deleted"]
     assert seen == [name]

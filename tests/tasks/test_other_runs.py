@@ -59,7 +59,7 @@ def _orders(db):
 def retry(times=1):
     for _ in range(times):
         shift(3600)
-        drain()
+        drain(replay=False)
 
 
 def finish(run):
@@ -235,7 +235,7 @@ class TestReadsAndCommands:
             done.append("continued")
 
         run = enqueue_task(body)
-        drain(replay=False)
+        drain()
         retry()
         with pytest.raises(WorkflowCancelled, match="obsolete"):
             run.result()

@@ -12,7 +12,7 @@ from django.db.models.signals import post_save
 from django_durable.core import compat
 from django_durable.core.observed_calls import after_calls, around_calls
 from django_durable.payloads.lazy_instances import Reference, get_loaded, owner_here
-from django_durable.workflows.instances.changes import Baseline, find_baseline
+from django_durable.workflows.instances.changes import Baseline, find_baseline, is_watched
 
 # What these methods and their receivers set is the model's doing, and not a change by the step.
 OWN_METHODS = ("save", "full_clean", "clean", "clean_fields", "refresh_from_db")
@@ -28,19 +28,19 @@ def observe_methods(model: type) -> None:
 
 
 def _begin_method(frame: FrameType) -> None:
-    for instance, baseline in _find_affected(frame):
-        baseline.begin_own_method(instance)
+    if owner_here.get() is not None:
+        for instance, baseline in _find_affected(frame):
+            baseline.begin_own_method(instance)
 
 
 def _end_method(frame: FrameType, _: object) -> None:
-    for instance, baseline in _find_affected(frame):
-        baseline.end_own_method(instance)
+    if owner_here.get() is not None:
+        for instance, baseline in _find_affected(frame):
+            baseline.end_own_method(instance)
 
 
 def _find_affected(frame: FrameType) -> Iterator[tuple[Model, Baseline]]:
     """Yield the instance whose method this is, and its related objects, if they have a baseline."""
-    if owner_here.get() is None:
-        return
     own: Any = frame.f_locals.get(frame.f_code.co_varnames[0])
     if issubclass(type(own), Model):
         for each in [own, *own._state.fields_cache.values()]:
@@ -82,15 +82,13 @@ def _note_rows(frame: FrameType, _: None) -> None:
     if (owner := owner_here.get()) is None:
         return
     rows = compat.read_fetched(frame)
-    if rows and issubclass(type(rows[0]), Model) and find_baseline(rows[0]) is None:
+    if rows and issubclass(type(rows[0]), Model) and not is_watched(rows[0]):  # Each use calls this again.
         owner.note_query(rows)
 
 
 def _note_bulk_create(frame: FrameType, rows: list[Model]) -> None:
-    if (owner := owner_here.get()) is not None and (
-        created := [each for each in rows if type(each) is not Reference]
-    ):
-        owner.note_query(created)
+    if (owner := owner_here.get()) is not None:
+        owner.note_query(rows)
 
 
 compat.connect_first(post_save, _note_save)

@@ -13,6 +13,7 @@ lazy import socket
 from django_durable.core import compat
 from django_durable.core.observed_calls import before_calls
 from django_durable.payloads.lazy_instances import seal_here
+from django_durable.payloads.model_rows import is_in_run
 from django_durable.workflows.runtime.free_code import walk_function_frames
 from django_durable.workflows.runtime.own_code import is_own_module
 from django_durable.workflows.runtime.seals import FullSeal
@@ -159,7 +160,7 @@ CONDITIONS: dict[str, Callable[[FrameType], bool]] = {
 def find_seal() -> FullSeal | None:
     """Return the seal of the workflow function that is executing the caller, itself or through a thread."""
     seal: object = seal_here.get()
-    if seal is None and (starter := find_starter()) is not None:
+    if seal is None and not is_in_run.get() and (starter := find_starter()) is not None:
         seal = starter[0].seal
     return seal if type(seal) is FullSeal and not seal.is_closed else None
 

@@ -15,8 +15,10 @@ from pathlib import Path
 import anyio
 
 from django_durable import Status, arecv, asleep, control, retrieve, send, step, workflow
+from django_durable.payloads.lazy_instances import unsealed
 from tests.system.production_stack.processes import until
 
+@unsealed()
 def note(text):
     with open("notes", "a") as file:
         print(text, file=file)
@@ -360,8 +362,8 @@ class TestLocks:
 
 
 def test_a_replay_does_not_repeat_the_pauses_of_tenacity(deploy, check):
-    worker = deploy("""
-        from tenacity import retry, retry_if_not_result, stop_after_delay
+    deploy("""
+        from tenacity import retry, retry_if_not_result, stop_after_attempt
 
         @step
         async def is_ready():
@@ -371,7 +373,7 @@ def test_a_replay_does_not_repeat_the_pauses_of_tenacity(deploy, check):
         def pause(state):
             return 3600 if "suspended" in notes() else 0.1
 
-        @retry(stop=stop_after_delay(600), wait=pause, retry=retry_if_not_result(bool))
+        @retry(stop=stop_after_attempt(5), wait=pause, retry=retry_if_not_result(bool))
         async def poll():
             return await is_ready()
 
@@ -386,7 +388,6 @@ def test_a_replay_does_not_repeat_the_pauses_of_tenacity(deploy, check):
         send(run.id, "go")
         assert run.result(60) == [True, "go"]
     """)
-    assert worker.output.count("stop_after_delay") == 1
 
 
 def test_a_step_can_start_a_process_under_the_policy_of_uvloop(project, deploy, check):

@@ -16,7 +16,9 @@ WORKFLOWS = """
     from django.db import connection
 
     from django_durable import set_event, step, workflow, write_stream
+    from django_durable.payloads.lazy_instances import unsealed
 
+    @unsealed()
     def gate(name):
         Path(f"at {name}").touch()
         while not Path(f"open {name}").exists():

@@ -19,7 +19,9 @@ WORKFLOWS = """
     from django.db import connection
 
     from django_durable import step, workflow
+    from django_durable.payloads.lazy_instances import unsealed
 
+    @unsealed()
     def note(text):
         with open("notes", "a") as file:
             print(text, file=file)

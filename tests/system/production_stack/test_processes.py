@@ -326,10 +326,14 @@ def test_autoreload_works_with_workflows_that_read_stdin_and_use_process_pools(p
         """
         import multiprocessing, subprocess, time
 
-        from django_durable import workflow
+        from django_durable import step, workflow
 
         @workflow(name="quote")
         def quote():
+            print_price()
+
+        @step
+        def print_price():
             import prices
 
             subprocess.run(["cat"], check=True)

@@ -209,7 +209,8 @@ interrupted = []
 def loses_idle_connection(call):
     if connection.connection is not None and not interrupted:
         interrupted.append(connection.connection.info.backend_pid)
-        with psycopg.connect(**connection.get_connection_params()) as other:
+        from django_durable.payloads.lazy_instances import unsealed
+        with unsealed(), psycopg.connect(**connection.get_connection_params()) as other:
             other.execute("SELECT pg_terminate_backend(%s, 60000)", interrupted)
     FIRST_CALLS[call]()
     return plain()
