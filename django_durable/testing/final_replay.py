@@ -137,9 +137,8 @@ def _compare_ends(context: DryContext, outcome: Outcome, divergence: str) -> str
     error, run = context.error, context.run
     if isinstance(error, DeadlinePassed):
         return "it didn't end, so it seems to wait for something that a step does in this process"
-    if error is not None and any(
-        OTHER_LOOP in str(each) for each in walk_causes(error) if type(each) is RuntimeError
-    ):
+    causes = [] if error is None else walk_causes(error)
+    if any(type(each) is RuntimeError and OTHER_LOOP in str(each) for each in causes):
         return ""  # It shares a lock with other runs. That works in a worker, which has only one loop.
     # A run that has failed may have got further than its history, because a step's Fail isn't recorded.
     if not isinstance(outcome, Completed):

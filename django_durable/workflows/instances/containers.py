@@ -24,9 +24,7 @@ class Containers:
         todo, seen = [*values], set()
         for value in todo:
             kind = type(value)  # isinstance() would see through a lazy object.
-            if (type(kind) is type and kind in SCALARS) or id(
-                value
-            ) in seen:  # A metaclass can be unhashable.
+            if _is_scalar(kind) or id(value) in seen:
                 continue
             seen.add(id(value))
             todo += (members := _list_members(value))
@@ -59,7 +57,7 @@ def copy_containers[T](value: T) -> T:
 
     def replace(each: Any) -> Any:
         kind = type(each)
-        if type(kind) is type and kind in SCALARS:
+        if _is_scalar(kind):
             return each
         if id(each) not in copies:
             if kind in COLLECTIONS or (_list_fields(kind) and not _is_frozen(kind)):
@@ -136,13 +134,15 @@ def is_equal(one: Any, other: Any) -> bool:
     if one is other:
         return True
     kind = type(one)
-    is_data = (
-        kind is tuple or kind in COLLECTIONS or _list_fields(kind) or (type(kind) is type and kind in SCALARS)
-    )
+    is_data = _is_scalar(kind) or kind is tuple or kind in COLLECTIONS or _list_fields(kind)
     try:
         return bool(is_data and kind is type(other) and one == other)
     except RecursionError, TypeError, ValueError:  # It contains itself, or something like an array.
         return False
+
+
+def _is_scalar(kind: type) -> bool:
+    return type(kind) is type and kind in SCALARS  # A metaclass can make its classes unhashable.
 
 
 def _list_fields(kind: type) -> tuple[str, ...]:

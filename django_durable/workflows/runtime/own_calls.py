@@ -14,6 +14,7 @@ import uuid
 from collections.abc import Iterator
 from datetime import date
 from functools import cached_property, partial
+from inspect import getattr_static
 from random import Random, SystemRandom
 from types import BuiltinFunctionType, CodeType, FrameType, FunctionType, MethodType
 from typing import Any
@@ -57,15 +58,21 @@ DEFAULTS_TO_NOW = {
 
 def watch(seal: FullSeal, called: Any) -> None:
     """Check the calls that a function or class of the project makes from now on."""
-    if issubclass(type(called), type):
-        for function in _list_implicit_methods(called):
-            watch(seal, function)
+    if type(called) is FunctionType:
+        if is_own_module(called.__globals__, seal.context.run.name):
+            _watch_code(seal, called.__code__, called.__globals__)
+        functions = [vars(called).get("__wrapped__")]
+    elif issubclass(type(called), type):
+        functions = [] if id(called) in seal.classes else [*_list_implicit_methods(called)]
+        seal.classes[id(called)] = called
+    elif type(called).__module__.startswith(
+        ("builtins", "django_durable.")
+    ):  # What a step wraps is unsealed.
         return
-    if type(called) is FunctionType and is_own_module(called.__globals__, seal.context.run.name):
-        _watch_code(seal, called.__code__, called.__globals__)
-    is_ours = type(called).__module__.startswith("django_durable.")  # What a step wraps is unsealed.
-    if not is_ours and (wrapped := getattr(called, "__wrapped__", None)) is not None:
-        watch(seal, wrapped)
+    else:
+        functions = [getattr_static(called, "__wrapped__", None)]
+    for function in functions:
+        watch(seal, function)
 
 
 def _watch_code(seal: FullSeal, code: CodeType, namespace: dict[str, Any]) -> None:

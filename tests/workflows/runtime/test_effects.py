@@ -193,6 +193,7 @@ ALLOWED = [
     lambda: random.Random(7).choice("ab"),
     lambda: uuid.uuid5(uuid4(), "part"),
     lambda: hash(7),
+    lambda: mock.call.anything(),
     lambda: Upload(id=1),
     lambda: Event(time=0, day=date.min),
     lambda: Path("old").read_text(),
