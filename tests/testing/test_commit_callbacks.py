@@ -78,7 +78,7 @@ def test_an_on_commit_callback_registered_outside_a_step_uses_the_language_of_it
 
     with translation.override("de"):
         job.enqueue()
-    drain(raise_errors=True)
+    drain(raise_errors=True, replay=False)
     assert languages == ["de"]
 
 
