@@ -108,7 +108,7 @@ def _find_difference(run: Run, outcome: Outcome, hashes: dict[int, bytes], timeo
     context = cast(DryContext, body.context)
     context.host.on_call = compare
     context.stop.due = monotonic() + timeout
-    cause, details = call_and_compare(body, _build_row(run, outcome)) or ("", "")
+    cause, details = call_and_compare(body, _build_row(context.run, outcome)) or ("", "")
     return changed[0] if changed else _compare_ends(context, outcome, (details or cause).rstrip("."))
 
 
@@ -118,8 +118,10 @@ def _create_body(run: Run, using: str) -> Body | None:
     Loading its whole row in a read-only transaction would cost more than executing a short workflow.
     """
     rows = WorkflowStatus.objects.using(using).filter(pk=run.id)
-    for headers in rows.values_list("headers", flat=True):  # The execution may have added some.
-        run = run._replace(token=uuid4(), headers=Headers(headers), has_history=True, deadline_us=None)
+    # The execution may have added headers, or converted the run to the project's serializer.
+    for headers, given, tag in rows.values_list("headers", "input", "serialization"):
+        run = run._replace(headers=Headers(headers), input=given, serialization=tag)
+        run = run._replace(token=uuid4(), has_history=True, deadline_us=None)
         return create_dry_body(workflows.get(run.name), run, read_history(run.id, using), using)
     return None
 
