@@ -12,7 +12,7 @@ interrupted tasks, the filter `was_interrupted=True` is enough.
 The async variants have names that begin with `a`, such as `acancel()`.
 """
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from datetime import datetime, timedelta
 from functools import partial
@@ -131,12 +131,20 @@ def set_delay(
 
 
 def accept_arguments(ids: Runs) -> list[str]:
-    """Let runs that have stopped with `ArgumentsChanged` continue with the new arguments.
+    """Let unfinished runs continue although the code makes their recorded calls with other arguments.
+
+    For a run that has stopped with `ArgumentsChanged`, this accepts the parameters that the error names, in
+    all its calls of that step. For any other, it accepts the changes that `replay()` finds.
 
     The step doesn't execute again, so its recorded results stand. A call of it that had begun but not
     finished is attempted with the new arguments and the same idempotency key.
     """
-    return _change("accept_arguments", ids, commands.accept)
+
+    def accept(ids: Sequence[str], using: str) -> commands.Changes:
+        found = dry_run.find_changed_calls(ids, using, skips_stopped=True)
+        return commands.accept(ids, found=found, using=using)
+
+    return _change("accept_arguments", ids, accept)
 
 
 def set_priority(ids: Runs, priority: int) -> list[str]:

@@ -33,7 +33,7 @@ from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
-from django_durable.runs.reasons.causes import PAUSES, Cause, Reason, format_time, get_label
+from django_durable.runs.reasons.causes import PAUSES, Cause, Reason, format_time, get_ending, get_label
 from django_durable.runs.stats import Tally
 lazy from django_durable.runs.reasons.waiting import reasons_in_brief
 lazy from django_durable.runs.refusals import RunFacts
@@ -359,7 +359,7 @@ def show_reasons(reasons: Sequence[Reason], links: Links, *, may_pause: bool) ->
         since = [_("Since %(time)s.") % {"time": format_time(reason.since)}] if reason.since else []
         return SimpleNamespace(
             text=" ".join([reason.text, *since]),
-            ending=reason.ending,
+            ending=get_ending(reason, reasons),
             needs_you=reason.needs_you and reason.cause not in PAUSES,
             links=tuple(_list_links(reason, links)),
             unpause=links.resume(reason.cause, reason.queue, reason.workflow) if may_pause else "",

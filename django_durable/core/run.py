@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from django_durable.core import formats
-from django_durable.core.headers import Headers
+from django_durable.core.headers import FORMAT_HEADER, Headers
 
 
 class Fence(NamedTuple):
@@ -53,6 +53,7 @@ class Run(NamedTuple):
     executor: UUID | None = None  # the executor that claimed the run
     was_interrupted: bool = False  # whether an execution of the run has ever been cut off
     rules: int = formats.current()  # the format of the release whose rules it has
+    stopped_by: str | None = None  # its stored error, if it has been waiting for other code
     was_woken: bool = False  # whether this claim has ended a wait
 
     @classmethod
@@ -65,6 +66,11 @@ class Run(NamedTuple):
     @property
     def fence(self) -> Fence:
         return Fence(self.id, self.token)
+
+    @property
+    def format_header(self) -> dict[str, int]:
+        """The header to store with the hashes for a retry. A worker of 0.12.0 would repeat those calls."""
+        return {FORMAT_HEADER: formats.current()} if self.rules > formats.FOUR_RULES else {}
 
     @property
     def crashes(self) -> int:
@@ -265,6 +271,7 @@ class Deferred:
     failures: int = 0
     forgiven: int = 0  # 1 takes back the claim, so that it doesn't count as a crash
     keeps_position: bool = False
+    keeps_limits: bool = False  # whether it goes on counting toward limits, as a suspended run does
     error: str | None = None
     cause: BaseException | None = field(default=None, compare=False, repr=False)  # for the log
     is_short_sleep: bool = False  # A worker in burst mode waits for such a run instead of exiting.

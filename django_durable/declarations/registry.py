@@ -31,7 +31,7 @@ from django_durable.exceptions import (
     SoftTimeout,
     UnknownWorkflow,
 )
-from django_durable.exceptions.messages import closest, quoted
+from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.payloads.key_templates import fill_template
 from django_durable.payloads.lazy_instances import unsealed
 from django_durable.payloads.row_keys import RowKey, build_row_keys
@@ -230,6 +230,7 @@ class StepDeclaration(FunctionDeclaration):
     undo: StepDeclaration | None = None
     limit_key: str | None = None
     cost: int | Callable[..., int] = 1
+    ignore_changes: tuple[str, ...] = ()
     title: str = field(init=False)  # how messages refer to the step
     async_call: str = field(init=False)  # the call that messages suggest for an async workflow
     wants_idempotency_key: bool = field(init=False)
@@ -253,6 +254,7 @@ class StepDeclaration(FunctionDeclaration):
             )
         self._check_isolation()
         self._check_limit_key()
+        self._check_ignored()
         if self.isolated:
             isolated_steps.add((self.name, limits.reuses_process))
 
@@ -276,6 +278,13 @@ class StepDeclaration(FunctionDeclaration):
                 raise InvalidOption(f"{self.title} has a cost, so it needs a limit_key")
         elif is_template(check_identifier("limit key", self.limit_key)):
             check_template("limit_key", self.limit_key, get_signature(self.function).parameters, self.title)
+
+    def _check_ignored(self) -> None:
+        parameters = get_signature(self.function).parameters
+        for name in self.ignore_changes:
+            if not (isinstance(name, str) and name in parameters):
+                hint = did_you_mean(closest(str(name), parameters)) or f". It has: {', '.join(parameters)}"
+                raise InvalidOption(f"ignore_changes: {self.title} has no parameter {quoted(name)}{hint}")
 
     def get_key_and_cost(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> tuple[str, int]:
         """Return the limit key of a step call, and how many units of its rate limit each attempt uses."""

@@ -33,6 +33,7 @@ from django_durable.inspection.payload_search import (
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.about import is_about
 from django_durable.models.fields import ErrorCause, ErrorType
+from django_durable.models.workflow import HAS_STOPPED
 from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.row_keys import build_row_keys
 from django_durable.runs.reasons.causes import format_error_type
@@ -135,7 +136,7 @@ def _build_search(kind: str, text: str, using: str) -> Q:
         case "about":
             return is_about([text])
         case "stopped":
-            return Q(status=Status.DELAYED, error__contains=format_mark(text))
+            return HAS_STOPPED & Q(error__contains=format_mark(text))
         case "attribute":
             return has_attribute(text)
         case "argument":

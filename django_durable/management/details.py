@@ -40,6 +40,7 @@ from django_durable.runs.reasons.causes import (
     Reason,
     describe_cancellation,
     describe_crashes,
+    describe_reason,
     format_error_type,
     get_label,
     has_timed_out,
@@ -163,7 +164,7 @@ def _format_log(log: RunLog) -> Iterator[str]:
 def _format_reasons(reasons: Sequence[Reason], indent: str = "") -> Iterator[str]:
     """Yield a line for each reason why a run is waiting. An awaited run's own reasons follow, indented."""
     for reason in reasons:
-        yield printable(f"{indent}{reason}")
+        yield printable(f"{indent}{describe_reason(reason, reasons)}")
         if reason.because:
             yield printable(f"{indent}  {reason.runs[0]}:")
             yield from _format_reasons(reason.because, f"{indent}    ")

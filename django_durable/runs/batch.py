@@ -347,6 +347,7 @@ class MixedBatch(Batch):
                 "failures": outcome.failures,
                 "forgiven": outcome.forgiven,
                 "keeps_position": outcome.keeps_position,
+                "keeps_limits": outcome.keeps_limits,
                 "may_begin_again": outcome.may_begin_again,
                 "unstarted": [receipt.fence.workflow_id] if outcome.is_unstarted else [],
                 "error": outcome.error,

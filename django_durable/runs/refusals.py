@@ -4,7 +4,7 @@ All the rules are in `find_refusal()`. Commands call it after locking their runs
 confirmation pages and `--dry-run` call it in advance, so that they agree with the commands.
 """
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from datetime import datetime
 from enum import StrEnum
 from typing import Any, NamedTuple
@@ -31,6 +31,7 @@ class Intent(NamedTuple):
     as_interrupted: bool = False  # whether the filter for interrupted runs has found them
     chosen_at: datetime | None = None
     queue: str | None = None  # the queue to which a resume moves them
+    with_changes: Collection[str] = ()  # the runs in which a dry run has found changed arguments
 
 
 BY_ID = Intent(by_id=True)
@@ -226,7 +227,8 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1, intent: Intent = 
         RefusalCause.SELECTION: verb == "again" and run.has_selection,
         RefusalCause.AWAITS_TURN: verb in ("start_now", "retry_now") and run.awaits_turn,
         RefusalCause.NOT_BACKING_OFF: verb == "retry_now" and not run.is_backing_off,
-        RefusalCause.SAME_ARGUMENTS: verb == "accept" and not run.has_changed_arguments,
+        RefusalCause.SAME_ARGUMENTS: verb == "accept"
+        and not (run.has_changed_arguments or run.id in intent.with_changes),
         # One command must not restart a run twice, as a child in one batch and by itself in another.
         RefusalCause.ENDED_AGAIN: restarts and _has_ended_since(run, intent.chosen_at),
         RefusalCause.OVERDUE: repeats and run.is_overdue,

@@ -1,6 +1,6 @@
 """Simulates the passage of time by shifting stored timestamps. The real clock does not change."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from datetime import timedelta
 
@@ -18,6 +18,7 @@ from django_durable.database.statements import aware
 from django_durable.models import WorkflowStatus
 from django_durable.models.queue import AWAITING_TURN
 from django_durable.runs.reasons.waiting import reasons_in_brief
+from django_durable.runs.stats import STOPPED
 from django_durable.workflows.runtime.driver import call_hooks
 
 TIMED_RECORDS = [SLEEP, *TIMERS]
@@ -67,10 +68,14 @@ def inheriting_shift(run: Run) -> Iterator[None]:
         statements.change("update_inherited_shift", {"shifted": shifted, "since": since}, using)
 
 
-def find_timers(after: float, using: str) -> list[float]:
-    """Return the Unix times, later than `after`, at which unfinished runs become ready or overdue."""
+def find_timers(after: float, using: str, tried: Collection[str] = ()) -> list[float]:
+    """Return the Unix times, later than `after`, at which unfinished runs become ready or overdue.
+
+    If the current code has `tried` a run and doesn't fit it, further tries don't count.
+    """
     runs = WorkflowStatus.objects.using(using).active()
-    times = [time for row in runs.values_list("wake_at", "delay_until", "deadline") for time in row]
+    times = [time for row in runs.values_list("wake_at", "deadline") for time in row]
+    times += runs.exclude(STOPPED, pk__in=tried).values_list("delay_until", flat=True)
     times = [time for time in times if time is not None and aware(time) != AWAITING_TURN]
     queued = list(runs.filter(status=Status.ENQUEUED).values_list("pk", flat=True))  # may be rate-limited
     times += [reason.until for reasons in reasons_in_brief(queued, using).values() for reason in reasons]

@@ -1,30 +1,19 @@
-"""Replays each workflow that ends in a test, in order to find the values that vary between its executions.
+"""Replays each workflow that ends in a test, in order to find the values that vary between its executions."""
 
-A worker compares only a summary of each call's arguments. Here, both executions are in one process, so their
-arguments can be compared whole.
-"""
-
-import io
 import logging
-import pickle
-from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import fields
-from datetime import date, time, timedelta
-from decimal import Decimal
-from hashlib import sha256
-from pathlib import PurePath
 from time import monotonic
-from typing import Any, cast
-from uuid import UUID, uuid4
+from typing import cast
+from uuid import uuid4
 
 from django_durable.core import compat, formats
 from django_durable.core.headers import Headers
 from django_durable.core.run import Completed, Failed, Outcome, Run
 from django_durable.core.states import Status
-from django_durable.declarations.registry import Call, workflows
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import (
+    ArgumentsChanged,
     ControlFlow,
     DeadlinePassed,
     InvalidOption,
@@ -33,19 +22,14 @@ from django_durable.exceptions import (
     PayloadUnreadable,
 )
 from django_durable.exceptions.causes import walk_causes
-from django_durable.inspection.dry_run import OTHER_VALUE, call_and_compare
+from django_durable.inspection.divergences import OTHER_VALUE, call_and_compare
 from django_durable.models import WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
-from django_durable.payloads.classes import is_dataclass, is_namedtuple
-from django_durable.payloads.outlines import build_outline
-from django_durable.payloads.pydantic_models import is_model
 from django_durable.workflows.bodies.base import Body
 from django_durable.workflows.dry_run import DryContext, create_dry_body
 from django_durable.workflows.faults import is_deploy_error
 from django_durable.workflows.replay.history import read_history
-from django_durable.workflows.runtime.lines import find_current_line
-from django_durable.workflows.runtime.own_code import is_own_class
 
 PATIENCE = 10.0  # seconds that a replay gets, beyond twice the time of the execution
 # With these errors, the package has refused the run's arguments or its outcome.
@@ -64,21 +48,16 @@ class ReplayDiffers(AssertionError):
 
 
 class FinalReplays:
-    """Notes the calls of the runs that a test executes, and replays those that end."""
+    """Replays the runs that end in a test, and collects their differences."""
 
     def __init__(self) -> None:
-        self._hashes: dict[str, dict[int, bytes]] = {}  # by run id and step number
         self._problems: list[str] = []
-
-    def note_call(self, run: Run, number: int, called: str, call: Call) -> None:
-        self._hashes.setdefault(run.id, {})[number] = _hash(call, run.name)
 
     def check(self, run: Run, outcome: Outcome, seconds: float, using: str) -> None:
         """Replay the run if this execution, which took `seconds`, has ended it."""
-        hashes = self._hashes.pop(run.id, {})
         if _should_replay(run, outcome):
             with _without_logs():
-                if difference := _find_difference(run, outcome, hashes, 2 * seconds + PATIENCE, using):
+                if difference := _find_difference(run, outcome, 2 * seconds + PATIENCE, using):
                     self._problems.append(DIFFERS.format(name=run.name, difference=difference))
 
     def raise_first_problem(self) -> None:
@@ -96,20 +75,24 @@ def _should_replay(run: Run, outcome: Outcome) -> bool:
     return run.rules > formats.FOUR_RULES and run.name != UNDO_WORKFLOW and not workflows.is_task(run.name)
 
 
-def _find_difference(run: Run, outcome: Outcome, hashes: dict[int, bytes], timeout: float, using: str) -> str:
+def _find_difference(run: Run, outcome: Outcome, timeout: float, using: str) -> str:
     if (body := _create_body(run, using)) is None:
         return ""
-    changed: list[str] = []
-
-    def compare(run: Run, number: int, called: str, call: Call) -> None:
-        if number in hashes and hashes[number] != _hash(call, run.name):
-            changed.append(f"it called {called!r} ({find_current_line()}) with other arguments")
-
     context = cast(DryContext, body.context)
-    context.host.on_call = compare
     context.stop.due = monotonic() + timeout
-    cause, details = call_and_compare(body, _build_row(context.run, outcome)) or ("", "")
-    return changed[0] if changed else _compare_ends(context, outcome, (details or cause).rstrip("."))
+    found = call_and_compare(body, _build_row(context.run, outcome))
+    if context.mismatches:
+        return _describe_call(context.mismatches[0])
+    return _compare_ends(context, outcome, (found[0].details or found[0].cause).rstrip(".") if found else "")
+
+
+def _describe_call(error: BaseException) -> str:
+    """Describe a mismatch without its advice, which is about deploys."""
+    if isinstance(error, ArgumentsChanged):
+        return (
+            f"it called {error.called!r} ({error.line}) with other arguments: {', '.join(error.parameters)}"
+        )
+    return str(error).partition(". ")[0]
 
 
 def _create_body(run: Run, using: str) -> Body | None:
@@ -149,7 +132,7 @@ def _compare_ends(context: DryContext, outcome: Outcome, divergence: str) -> str
         return f"the recorded run returned, but the replay went on to {context.stopped_at}"
     if divergence == OTHER_VALUE:
         recorded = serializer.decode(outcome.output, run.serialization)
-        return "" if _hash(recorded, run.name) == _hash(context.result, run.name) else divergence
+        return "" if _are_equal(recorded, context.result, context) else divergence
     return divergence
 
 
@@ -164,41 +147,6 @@ def _without_logs() -> Iterator[None]:
         logging.disable(before)
 
 
-def _hash(value: object, workflow: str) -> bytes:
-    data = io.BytesIO()
-    try:
-        ValuePickler(data, workflow).dump(value)
-    except RecursionError, ValueError:  # A value contains itself, so only a worker's comparison applies.
-        return b""
-    return sha256(data.getbuffer()).digest()
-
-
-class ValuePickler(pickle.Pickler):
-    """Writes the same bytes for equal data. It leaves out the objects that aren't data, such as a client."""
-
-    def __init__(self, file: io.BytesIO, workflow: str) -> None:
-        super().__init__(file)
-        self.fast = True  # Otherwise the bytes depend on which of the equal values are the same object.
-        self._workflow = workflow
-
-    def reducer_override(self, value: Any) -> Any:
-        """Pickle calls this for all but the built-in types."""
-        return NotImplemented if value is tuple else (tuple, (self._list_parts(value),))
-
-    def _list_parts(self, value: Any) -> list[Any]:
-        kind = type(value)  # isinstance() would evaluate a lazy object.
-        if issubclass(kind, date | time | timedelta | Decimal | UUID | PurePath):
-            return [str(value)]
-        if issubclass(kind, str):
-            return [str.encode(value, errors="surrogatepass")]
-        if issubclass(kind, dict | frozendict):
-            return [*value.items()]
-        if kind is deque or is_namedtuple(kind):
-            return [*value]
-        # A library's classes may note the time, as the messages of an agent do.
-        if is_own_class(kind, self._workflow):
-            if is_dataclass(kind):
-                return [getattr(value, each.name, None) for each in fields(kind) if each.compare]
-            if is_model(kind):
-                return [*value]
-        return build_outline(value)
+def _are_equal(one: object, other: object, context: DryContext) -> bool:
+    writer = context.hasher.create_writer()
+    return writer.write(one) == writer.write(other)

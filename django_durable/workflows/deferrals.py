@@ -13,9 +13,12 @@ from django_durable.core.run import Deferred, Outcome, Run
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
 from django_durable.runs.stops import HELD, build_stop
+from django_durable.workflows.execution import Execution
 from django_durable.workflows.faults import has_had_effects
 
 DEFERRALS_PER_SECOND = 50
+SHARE_OF_SLOT = 1 / 4
+LONGEST_REPLAY = 60.0  # seconds; a longer execution has probably made progress
 SHORTEST_DEFERRAL = 5.0
 LONGEST_DEFERRAL = 600.0
 UNTIL_STARTED = 2 * HELD.total_seconds()
@@ -50,29 +53,39 @@ class Deferrals:
                 self._forget_at = now + LONGEST_DEFERRAL
         return self._skipped
 
-    def after(self, least: float, now: float) -> float:
+    def after(self, least: float, now: float, cost: float = 0.0) -> float:
         """Return the delay in seconds for the next deferred run, which is no less than `least`.
 
-        Delays grow if runs are being deferred faster than DEFERRALS_PER_SECOND.
+        `cost` is how long it has executed. Delays grow so that such runs come back at a rate of at most
+        DEFERRALS_PER_SECOND, and take no more than SHARE_OF_SLOT.
         """
         with self._lock:
-            self._last = max(self._last, now) + 1 / DEFERRALS_PER_SECOND
+            gap = max(1 / DEFERRALS_PER_SECOND, min(cost, LONGEST_REPLAY) / SHARE_OF_SLOT)
+            self._last = max(self._last, now) + gap
             return max(least, self._last - now)
 
-    def leave_to_others(self, run: Run, reason: BaseException) -> Outcome:
-        """Return an outcome that defers a run whose code this worker lacks, for another worker to take.
+    def leave_to_others(self, execution: Execution, reason: BaseException) -> Outcome:
+        """Return an outcome that defers a run for which this worker lacks the right code.
 
         The delay is normally a tenth of the run's age, between SHORTEST_DEFERRAL and LONGEST_DEFERRAL. But a
         task or a step that has been refused halfway is attempted again only if someone starts the run.
         """
+        run, now = execution.run, time.monotonic()
         with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=str(reason)):
             age = (run.started_at - run.created_at).total_seconds()
-        if isinstance(reason, exceptions.UnknownWorkflow) and reason.name == run.name:
+        is_unknown = isinstance(reason, exceptions.UnknownWorkflow) and reason.name == run.name
+        if is_unknown:
             self._count_unknown(run)
-        seconds = self.after(max(age / 10, SHORTEST_DEFERRAL), time.monotonic())
-        error = serializer.encode_error(reason, build_stop(reason))
-        seconds = UNTIL_STARTED if has_had_effects(reason) else min(seconds, LONGEST_DEFERRAL)
-        return Deferred(seconds, forgiven=1, keeps_position=True, error=error, cause=reason)
+        if has_had_effects(reason):
+            seconds = UNTIL_STARTED
+        else:
+            least = min(max(age / 10, SHORTEST_DEFERRAL), LONGEST_DEFERRAL)
+            seconds = self.after(least, now, now - (execution.started_at or now))
+        has_begun = execution.has_begun
+        error = serializer.encode_error(reason, None if is_unknown and not has_begun else build_stop(reason))
+        return Deferred(
+            seconds, forgiven=1, keeps_position=True, keeps_limits=has_begun, error=error, cause=reason
+        )
 
     def _count_unknown(self, run: Run) -> None:
         with self._lock:

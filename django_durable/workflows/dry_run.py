@@ -5,11 +5,15 @@ from typing import Any, cast
 from django.utils.functional import cached_property
 
 from django_durable.core import observed_calls
+from django_durable.core.record_names import TIMERS, WAITS
 from django_durable.core.run import Run
 from django_durable.declarations.registry import WorkflowDeclaration
-from django_durable.exceptions import Superseded
-from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
+from django_durable.exceptions import ArgumentsChanged, Superseded
+from django_durable.runs.checkpoints import Checkpoint, StepNumber, StoredCheckpoint
+from django_durable.runs.digests import Digest
 from django_durable.runs.history import History
+from django_durable.runs.marks import read_enqueued_name
+from django_durable.runs.stops import ChangedCall
 from django_durable.runs.tasks import BaseTaskDeclaration
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Receipt
@@ -20,8 +24,12 @@ from django_durable.workflows.concurrency.event_loop import call_on_new_loop
 from django_durable.workflows.concurrency.fit import ConcurrentFit
 from django_durable.workflows.concurrency.result_order import ResultOrder
 from django_durable.workflows.modes import create_body
+from django_durable.workflows.replay.arguments import Arguments
+from django_durable.workflows.replay.fit import build_mismatch
+from django_durable.workflows.replay.realignment import Realignment
 from django_durable.workflows.replay.records import EndOfHistory
-from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.runtime.context import WorkflowContext, step_here
+from django_durable.workflows.runtime.lines import find_current_line
 from django_durable.workflows.runtime.queries import watch_connections
 from django_durable.workflows.state.host import Host
 
@@ -38,7 +46,7 @@ def create_dry_body(declaration: WorkflowDeclaration, run: Run, history: History
     if context.is_task or (isinstance(declaration, BaseTaskDeclaration) and declaration.is_at_most_once(run)):
         return None
     context.atomic_depth = depth(using)
-    # `inspection.dry_run` makes the first two checks itself, in order to explain their results.
+    # `inspection` makes the first two checks itself, in order to explain their results.
     context.rules = context.rules._replace(
         valid_start=False, no_skipped_calls=False, own_undos=False, complete_undos=False, warnings=False
     )
@@ -51,7 +59,8 @@ def call_dry(body: Body) -> Any:
     watch_connections()
     context = cast(DryContext, body.context)
     try:
-        context.result = call_on_new_loop(body.acall) if body.declaration.is_async else body.call()
+        with step_here.set(None):  # Otherwise a dry run inside a step would execute the function's steps.
+            context.result = call_on_new_loop(body.acall) if body.declaration.is_async else body.call()
     except BaseException as error:
         context.error = error
         raise
@@ -82,12 +91,58 @@ class DryContext(WorkflowContext):
     stopped_at: EndOfHistory | None = None
     result: Any = None  # what the function has returned
     error: BaseException | None = None  # or else raised
+    realignment: Realignment | None = None  # set from the first call that isn't the recorded one
+    digests: dict[int, Digest] | None = None  # If this is set, it collects a digest of each call by number.
+
+    def __init__(self, run: Run, history: History, host: Host) -> None:
+        super().__init__(run, history, host)
+        self.mismatches: list[BaseException] = []  # those that it has gone past
+        self.uncompared: list[ChangedCall] = []
+
+    def check_arguments(self, number: StepNumber, name: str, called: str, arguments: Arguments) -> None:
+        self._realign(number, name, called)
+        super().check_arguments(number, name, called, arguments)
+        if self.digests is not None:
+            self.digests[number] = self.hasher.build_without_key(arguments)
+
+    def note_change(self, error: ArgumentsChanged) -> None:
+        self.mismatches.append(error)
+
+    def note_uncompared(self, call: ChangedCall) -> None:
+        self.uncompared.append(call)
 
     def find(self, number: int, name: str, called: str = "") -> StoredCheckpoint | None:
+        self._realign(number, name, called or name)
         recorded = super().find(number, name, called)
         if recorded is None and number not in self.history:  # Otherwise it is recorded as cancelled.
             self.check_live_call(number, called or name)
         return recorded
+
+    def find_patch(self, marker: str) -> StoredCheckpoint | None:
+        if self.realignment is None:
+            return super().find_patch(marker)
+        found = self.realignment.find_patch(marker)
+        if found is not None and found.name == marker:
+            self.realignment.place(self.numbering.next, marker, marker)
+        return found
+
+    def _realign(self, number: int, name: str, called: str) -> None:
+        """Go on after a call that isn't the recorded one, if the function makes one call after the other."""
+        row = self.history.get(number)
+        if self.realignment is None:
+            if row is None or row.name == name or self.is_async or self.numbering.has_branches:
+                return
+            self._note_mismatch(row, called)
+            self.realignment = Realignment(self.history, number)
+            self.realignment.place(number, name, called)
+        elif row is None and (following := self.realignment.find_next()) is not None:
+            is_recorded = self.realignment.place(number, name, called)
+            if not (is_recorded or name in (*WAITS, *TIMERS)):  # A wait is recorded only when it is over.
+                self._note_mismatch(following, called)
+
+    def _note_mismatch(self, row: StoredCheckpoint, called: str) -> None:
+        recorded = read_enqueued_name(row) or row.name
+        self.mismatches.append(build_mismatch(self.run.id, row.step, recorded, called, find_current_line()))
 
     def check_live_call(self, number: int, name: str) -> None:
         end = EndOfHistory(number, name)

@@ -68,6 +68,12 @@ class Execution:
         context = self.context
         return self.is_in_body and context is not None and (self.is_stopped or context.stop.has_returned)
 
+    @property
+    def has_begun(self) -> bool:
+        """Whether the run has made a durable call, in this execution or an earlier one."""
+        context = self.context
+        return self.run.has_history or self.run.was_woken or bool(context and context.journal.calls)
+
     def begin(self, history: History, host: Host) -> Body:
         """Choose and create the `Body` for the next call of the run's function."""
         previous = self.context

@@ -161,23 +161,21 @@ def test_a_run_that_has_not_stopped_at_changed_arguments_is_refused():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_accepting_waits_for_a_worker_that_is_claiming_the_run_and_is_then_refused():
-    (run,) = stop_at_changed_arguments()
-    control.set_delay(run, delay=0)
+def test_a_run_is_accepted_while_a_worker_queues_it_or_tries_it_again():
+    first, second = stop_at_changed_arguments(count=2)
+    control.set_delay([first, second], delay=0)
     race = Race()
     try:
         with race.holding(queue_delayed):
-            accepting = race.blocked(control.accept_arguments, run.id)
-        assert isinstance(accepting.exception(10), TransitionRefused)
+            accepting = race.blocked(control.accept_arguments, first.id)
+        assert accepting.result(10) == [first.id]
     finally:
         race.close()
-    (claimed,) = claim_ready()
-    with pytest.raises(TransitionRefused, match="running"):
-        control.accept_arguments(run)
-    execute_claimed(claimed)
-    assert stopped_at(run) == "greet"
-    accept(run)
-    assert run.result() == "Helo"
+    claimed = claim_ready()
+    assert control.accept_arguments(second) == [second.id]
+    for run in claimed:
+        execute_claimed(run)
+    assert (first.result(), second.result()) == ("Helo", "Helo")
 
 
 @pytest.mark.parametrize("answer", ["y", "n"])
@@ -202,6 +200,6 @@ def test_durable_status_gives_the_command_that_accepts_one_group(called):
     call_command("durable_status", stdout=(out := StringIO()))
     (line,) = (line for line in out.getvalue().splitlines() if "2 runs affected" in line)
     arguments = shlex.split(re.search("`manage.py durable_runs (.*)`", line)[1])
-    assert command(*arguments, "--dry-run") == "2 would be accepted\n"
+    assert command(*arguments, "--dry-run") == f"2 would be accepted\n{called}: text (2 runs)\n"
     assert command(*arguments) == "2 accepted\n"
     assert [run.record.error is None for run in (*group, *others)] == [True, True, False, False]

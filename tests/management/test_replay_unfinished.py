@@ -85,7 +85,7 @@ def test_runs_with_the_same_mismatch_are_reported_together_even_if_it_is_at_diff
     undeclare("removed")
     deploy(lambda times: [*(charge() for _ in range(times - 1)), screen()])
     first, second = check()["mismatches"]
-    assert (first["name"], first["runs"], first["ids"]) == ("order", 4, sorted(ids)[:3])
+    assert (first["name"], first["runs"], first["ids"]) == ("order", 4, sorted(ids))
     assert first["cause"] == "the history has 'charge', but the code calls 'screen'"
     assert (second["name"], second["runs"], second["cause"]) == ("removed", 1, "no workflow has this name")
 
@@ -126,7 +126,7 @@ def test_changed_arguments_are_a_mismatch_that_names_the_step_and_the_line():
     drain()
     changed = deploy(lambda: [greet("Hello"), recv()])
     line = f"{__file__}:{inspect.getsourcelines(changed)[1]}"
-    assert causes() == [(2, f"the code calls 'greet' with other arguments ({line})")]
+    assert causes() == [(2, f"the code calls 'greet' with other arguments ({line}): text")]
     with pytest.raises(CommandError, match=f"'greet' .{line}"):
         call_command("durable_replay", run.id, stdout=StringIO())
 
@@ -139,8 +139,7 @@ def test_an_added_or_removed_task_is_named(settings, is_added, rest):
     deploy(versions[not is_added]).enqueue()
     drain()
     deploy(versions[1] if is_added else rest)
-    (cause,) = (cause for _runs, cause in causes("--name", "order"))
-    assert repr(notify.module_path) in cause
+    assert any(repr(notify.module_path) in cause for _runs, cause in causes("--name", "order"))
 
 
 def test_a_run_that_broke_a_rule_before_its_first_call_is_replayed():

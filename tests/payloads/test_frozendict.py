@@ -10,7 +10,8 @@ from django_durable.payloads.redaction import redacted
 from django_durable.payloads.serializer import decode_error, encode_error, json_serializer
 from django_durable.runs.fingerprints import dump_call, normalize_call
 from django_durable.testing import drain
-from django_durable.workflows.replay.digests import OutlinedCall, compare_call
+from django_durable.workflows.replay.arguments import Arguments
+from django_durable.workflows.replay.outline_digests import OutlinedCall, has_changed
 
 ORDER = frozendict(price=10)
 VALUES = [frozendict(), ORDER, {ORDER}, {ORDER: 1}, frozendict({"$": 1, 2: ORDER})]
@@ -58,7 +59,7 @@ def test_a_replay_notices_a_changed_item(monkeypatch):
 @pytest.mark.parametrize("value", [ORDER, frozendict(client=object())], ids=["plain", "opaque"])
 def test_a_digest_that_treated_it_as_opaque_is_no_mismatch(value, settings):
     recorded = OutlinedCall([["?"]], {}).hash("run", 1, settings.SECRET_KEY)
-    assert not compare_call(recorded, "run", 1, ((value,), {}), list)[1]
+    assert not has_changed(recorded, "run", 1, Arguments.of(value=value))
 
 
 def test_it_identifies_the_same_call_as_a_dict():

@@ -9,6 +9,7 @@ import pytest
 
 from django_durable import Status, recv, send, step, workflow
 from django_durable.testing import drain
+from tests.support.lenient_runs import begin_in_0_12
 
 pytestmark = pytest.mark.django_db
 
@@ -34,7 +35,10 @@ class QuoteAfterDeploy(Quote):
     tax: int = 0
 
 
-def replay_with(first, second):
+both_releases = pytest.mark.parametrize("begin", [begin_in_0_12, lambda run: run], ids=["0.12.0", "current"])
+
+
+def replay_with(first, second, begin):
     """Return the status of a run that has passed `first` to a step, after a replay has passed `second`."""
     values = [first]
 
@@ -43,7 +47,7 @@ def replay_with(first, second):
         step(name="take")(lambda value: None)(values[-1])
         recv()
 
-    run = body.enqueue()
+    run = begin(body.enqueue())
     drain()
     values.append(second)
     send(run, None)
@@ -65,21 +69,34 @@ def replay_with(first, second):
     ],
     ids=repr,
 )
-def test_another_value_stops_the_run(first, second):
-    assert replay_with(first, second) == Status.DELAYED
+@both_releases
+def test_another_value_stops_the_run(first, second, begin):
+    assert replay_with(first, second, begin) == Status.DELAYED
 
 
 @pytest.mark.parametrize(
     ("first", "second"),
     [
         (Price(1), PriceAfterDeploy(1)),
-        (Price(1), Price(1, cache={"rate": 2})),
-        (Price(datetime(2020, 1, 1, tzinfo=UTC)), Price(datetime(2021, 1, 1, tzinfo=UTC))),
         (Quote(amount=1), QuoteAfterDeploy(amount=1)),
         (Quote(amount=1), Quote(amount=1, currency="EUR")),
         (Path("/srv/release-1/a.pdf"), Path("/srv/release-2/a.pdf")),
     ],
     ids=repr,
 )
-def test_a_harmless_difference_does_not(first, second):
-    assert replay_with(first, second) == Status.SUCCESS
+@both_releases
+def test_a_harmless_difference_does_not(first, second, begin):
+    assert replay_with(first, second, begin) == Status.SUCCESS
+
+
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [
+        (Price(1), Price(1, cache={"rate": 2})),
+        (Price(datetime(2020, 1, 1, tzinfo=UTC)), Price(datetime(2021, 1, 1, tzinfo=UTC))),
+    ],
+    ids=repr,
+)
+@both_releases
+def test_a_run_of_0_12_keeps_its_rough_comparison(first, second, begin):
+    assert replay_with(first, second, begin) == (Status.SUCCESS if begin is begin_in_0_12 else Status.DELAYED)

@@ -180,12 +180,29 @@ def test_a_changed_class_gets_its_defaults_and_keeps_removed_fields(monkeypatch)
         _seen: list[str] = PrivateAttr(default_factory=list)
         _unset: int
 
+    class Grown(Changed):
+        fax: str = ""
+
+    class Shrunk(BaseModel):
+        price: int
+
+    class Renamed(BaseModel):
+        price: int
+        number: str
+        fax = property(fset=lambda self, value: setattr(self, "number", value))
+
+    def load_as(kind):
+        monkeypatch.setitem(globals(), "Quote", kind)
+        return json_serializer.loads(text)
+
     text = json_serializer.dumps(Quote(price=5, fax="1", region="eu"))
-    monkeypatch.setitem(globals(), "Quote", Changed)
-    quote = json_serializer.loads(text)
-    assert quote.model_dump() == {"price": 5, "region": "eu", "tags": [], "gross": 10}
-    assert (quote.fax, quote._seen) == ("1", [])
+    quote = load_as(Grown)
+    assert quote.model_dump() == {"price": 5, "region": "eu", "tags": [], "gross": 10, "fax": "1"}
+    assert quote._seen == []
     assert not hasattr(quote, "_unset")
+    assert (load_as(Shrunk).fax, load_as(Renamed).number) == ("1", "1")
+    with pytest.raises(PayloadUnreadable, match="lost the field 'fax' and gained 'tags', 'gross'"):
+        load_as(Changed)
 
 
 @pytest.mark.django_db

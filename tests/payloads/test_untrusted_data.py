@@ -105,7 +105,7 @@ def test_a_forged_input_payload_executes_no_code(kind):
     WorkflowStatus.objects.filter(pk=run.id).update(input=json.dumps({"args": [FORGED[kind]]}))
     drain()
     # An error's class is never replaced, so these arguments can't be read.
-    assert run.status == (Status.ERROR if kind == "object as an error" else Status.SUCCESS)
+    assert run.status == (Status.DELAYED if kind == "object as an error" else Status.SUCCESS)
     assert CALLS == []
 
 

@@ -2,7 +2,7 @@
 
 from django.contrib.auth.models import Group
 
-from django_durable import Status, recv, send, step, workflow
+from django_durable import Status, control, recv, send, step, workflow
 from django_durable.testing import drain
 from tests.support.declarations import undeclare
 
@@ -56,3 +56,10 @@ def refuse_step(name="order"):
 @step
 def release(*arguments):
     raise AssertionError("A refusal must not start an undo.")
+
+
+def raise_mismatch(run):
+    """Assert that a run waits for code that fits it, and raise the error with which a try stops it."""
+    assert run.status == Status.DELAYED
+    control.set_delay(run, delay=0)
+    drain(raise_errors=True)

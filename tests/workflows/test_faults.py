@@ -24,6 +24,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.support.faults import fault
 from tests.support.lenient_runs import make_lenient
+from tests.support.stopped_runs import raise_mismatch
 from tests.support.waiting import until
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
@@ -349,21 +350,21 @@ class TestDeploy:
         settle()
         assert (run.status, shop.log[-1]) == (Status.ERROR, "refund")
 
-    def test_a_run_without_undos_fails_if_new_code_does_not_match_its_history(self, shop):
+    def test_a_run_without_undos_waits_if_new_code_does_not_match_its_history(self, shop):
         run = shop.ship.enqueue()
         drain()
         send(run.id, None)
         shop.release.is_bad = True
         drain()
         with pytest.raises(UnexpectedStep):
-            run.result()
+            raise_mismatch(run)
 
-    def test_a_run_without_undos_fails_if_an_awaited_run_has_unreadable_arguments(self):
+    def test_a_run_without_undos_waits_if_an_awaited_run_has_unreadable_arguments(self):
         other = workflow(name="faults.other")(lambda value: value).enqueue(1)
         WorkflowStatus.objects.update(input='{"args": [{"$": "unknown", "v": 1}]}')
         run = workflow(name="faults.waits")(lambda: other.result()).enqueue()
         drain()
-        assert (other.status, run.status) == (Status.ERROR, Status.ERROR)
+        assert (other.status, run.status) == (Status.DELAYED, Status.WAITING)
 
     def test_cancelling_a_run_that_waits_for_a_code_fix_undoes_its_steps(self, shop):
         @workflow
@@ -439,9 +440,8 @@ class TestDeploy:
                 shop.do("swallowed")
 
         def fix():
-            assert other.id in run.record.error
+            assert other.status == Status.DELAYED
             shop.release.is_bad = False
-            other.retry()
 
         run = sell.enqueue()
         drain()

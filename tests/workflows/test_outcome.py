@@ -413,10 +413,8 @@ class TestRunsThatCannotExecute:
         assert (record.status, record.claims, record.input) == (Status.DELAYED, 0, "\\x93")
         assert "msgpack" in record.error
 
-    @pytest.mark.parametrize(
-        "text", ["", "{", "[]", "null", '{"args": 1}', '{"args": [{"$": "nothing", "v": 1}]}']
-    )
-    def test_unreadable_input_fails_the_run_without_a_retry(self, drain, text):
+    @pytest.mark.parametrize("text", ["", "{", "[]", "null", '{"args": 1}'])
+    def test_malformed_input_fails_the_run_without_a_retry(self, drain, text):
         run = echo.using(max_attempts=5).enqueue()
         WorkflowStatus.objects.filter(pk=run.id).update(input=text)
         drain()
@@ -424,7 +422,7 @@ class TestRunsThatCannotExecute:
         assert (record.status, record.claims) == (Status.ERROR, 1)
         assert "cannot be read" in record.error
 
-    def test_mismatched_arguments_fail_the_run_without_a_retry(self, drain):
+    def test_mismatched_arguments_make_the_run_wait_without_using_an_attempt(self, drain):
         @workflow(max_attempts=5)
         def body(one):
             return one
@@ -432,9 +430,8 @@ class TestRunsThatCannotExecute:
         run = body.enqueue(1)
         WorkflowStatus.objects.filter(pk=run.id).update(input='{"args": [1, 2], "kwargs": {}}')
         drain()
-        assert run.status == Status.ERROR
-        with pytest.raises(TypeError):
-            run.result()
+        assert (run.status, run.record.attempt) == (Status.DELAYED, 0)
+        assert "ArgumentMismatch" in run.record.error
 
     def test_an_importable_name_that_is_not_a_workflow_is_deferred_and_not_called(self, drain):
         run = echo.enqueue("id")

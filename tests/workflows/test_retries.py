@@ -36,6 +36,7 @@ from django_durable.exceptions import RepeatedCall, UnexpectedStep
 from django_durable.testing import adrain, crash_at, drain, shift
 from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.support.event_loop import worker as worker
+from tests.support.stopped_runs import raise_mismatch
 from tests.support.waiting import until
 from tests.testapp.models import Owner
 
@@ -538,7 +539,7 @@ class TestKeptCalls:
         send(run, None)
         drain()
         with pytest.raises(UnexpectedStep):
-            run.result()
+            raise_mismatch(run)
         assert done == ["b", "a"]
 
     def test_they_are_forgotten_when_the_run_continues_as_new(self):

@@ -24,7 +24,7 @@ EXAMPLES = 3  # how many ids are shown for each mismatch
 
 @dataclass
 class Mismatch:
-    """The runs of one workflow whose replays fail for the same reason. `ids` has the first few."""
+    """The runs of one workflow whose replays fail for the same reason."""
 
     name: str
     cause: str
@@ -67,7 +67,7 @@ class Command(DurableCommand):
             if found.stopped_at:
                 self.stdout.write(f"it would continue with {printable(found.stopped_at)}")
         if not found.fits:
-            raise CommandError(printable(f"it diverges: {found.divergence}"))
+            raise CommandError("it diverges: " + "\n".join(map(printable, found.divergence.split("\n"))))
 
     def replay_unfinished(self, options: dict[str, Any]) -> None:
         unfinished = _find_unfinished(options["name"] or [])
@@ -77,7 +77,7 @@ class Command(DurableCommand):
             for runs, ours in zip(unfinished, wanted, strict=True)
             if ours is not runs
         )
-        checked, mismatches = self.find_mismatches(wanted)
+        checked, failed, mismatches = self.find_mismatches(wanted)
         if options["format"] == "json":
             report = {"checked": checked, "skipped": skipped, "mismatches": list(map(asdict, mismatches))}
             self.stdout.write(json.dumps(report))
@@ -88,34 +88,41 @@ class Command(DurableCommand):
                 self.stdout.write(f"Skipped {pluralize(skipped, 'run')} bound to another app version.")
             if not mismatches:
                 self.stdout.write(f"Checked {pluralize(checked, 'unfinished run')}, and found no mismatch.")
-        if count := sum(each.runs for each in mismatches):
+        if failed:
             raise CommandError(
-                f"this code does not match {count:,} of {pluralize(checked, 'unfinished run')}. "
-                "For details, run durable_replay with one of the ids."
+                f"this code does not match {failed:,} of {pluralize(checked, 'unfinished run')}. "
+                "For details, run durable_replay with one of the ids. To accept changed arguments, run "
+                "`durable_runs accept --status unfinished`."
             )
 
     def write_group(self, group: Mismatch) -> None:
         self.stdout.write(printable(f"{group.name}: {pluralize(group.runs, 'run')}"), self.style.ERROR)
         self.stdout.write(printable(f"  {group.cause}"))
         more = f" and {group.runs - EXAMPLES:,} more" if group.runs > EXAMPLES else ""
-        self.stdout.write(printable(f"  {', '.join(group.ids)}{more}"), ending="\n\n")
+        self.stdout.write(printable(f"  {', '.join(group.ids[:EXAMPLES])}{more}"), ending="\n\n")
 
-    def find_mismatches(self, databases: list[QuerySet[WorkflowStatus]]) -> tuple[int, list[Mismatch]]:
-        """Replay runs against the current code, and return (number of runs, mismatches).
+    def find_mismatches(self, databases: list[QuerySet[WorkflowStatus]]) -> tuple[int, int, list[Mismatch]]:
+        """Replay runs against the current code, and count them and those that fail, beside the mismatches.
 
         `databases` contains one queryset of runs for each database. The largest mismatch comes first.
         """
         groups: dict[tuple[str, str], Mismatch] = {}
+        failed = 0
         with ProgressBar(sum(runs.count() for runs in databases), self.stderr) as progress:
             for runs in databases:
                 with routing.DatabaseScope(runs.db):
-                    for row, cause in replay_all(runs):
+                    for row, check in replay_all(runs):
                         progress.advance(1)
-                        if cause:
+                        failed += bool(check.divergences)
+                        for cause, _ in check.divergences:
                             group = groups.setdefault((row.name, cause), Mismatch(row.name, cause))
                             group.runs += 1
-                            group.ids = [*group.ids, row.id][:EXAMPLES]
-        return progress.done, sorted(groups.values(), key=lambda each: (-each.runs, each.name, each.cause))
+                            group.ids.append(row.id)
+        return (
+            progress.done,
+            failed,
+            sorted(groups.values(), key=lambda each: (-each.runs, each.name, each.cause)),
+        )
 
 
 def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatus]:

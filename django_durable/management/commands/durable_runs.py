@@ -1,7 +1,9 @@
 """List, inspect, change, export and import runs."""
 
 import json
+from collections import Counter
 from collections.abc import Sequence
+from functools import partial
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
@@ -11,6 +13,7 @@ from django_durable import control
 from django_durable.core.states import LABELS, Status
 from django_durable.core.validators import read_queue_names
 from django_durable.database.statements import ClockTimestamp
+from django_durable.inspection.export import run_document
 from django_durable.inspection.filters import HEAVY, Filters, build_queryset
 from django_durable.inspection.history import REPORTED_PROGRESS
 from django_durable.inspection.names import list_queue_names
@@ -28,7 +31,7 @@ from django_durable.management.base import (
     add_noinput_option,
 )
 from django_durable.management.details import describe_run, format_status, summarize_run
-from django_durable.management.export import read_document, redact_document, run_document, write_run
+from django_durable.management.export import read_document, redact_document, write_run
 from django_durable.management.output import ProgressBar, pluralize, printable
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause
@@ -38,15 +41,16 @@ from django_durable.runs.bulk import BatchResult, apply_to_batch
 from django_durable.runs.consequences import describe_consequences, needs_question
 from django_durable.runs.reasons.causes import Reason, format_error_type
 from django_durable.runs.reasons.waiting import reasons_in_brief
-from django_durable.runs.refusals import Intent
 from django_durable.workflows.calls.base import find_database
+from django_durable.workflows.calls.commands import change_runs
+from django_durable.workflows.calls.handle import get_addresses
 
 COLUMNS = ("workflow", "status", "queue", "age", "error", "id")
 VERBS = {
     "cancel": ("cancelled", "cancel unfinished or quarantined runs"),
     "resume": ("resumed", "resume cancelled and quarantined runs (for a paused queue, see durable_queues)"),
     "retry": ("retried", "retry workflows from the step that failed, and tasks from their first line"),
-    "accept": ("accepted", "accept the new arguments of runs that have stopped with ArgumentsChanged"),
+    "accept": ("accepted", "accept the changed arguments that durable_replay lists for unfinished runs"),
     "rewind": ("rewound", "execute finished runs again from a given step"),
     "fork": ("forked", "start copies that continue from a given step"),
     "delete": ("deleted", "delete finished runs and their history"),
@@ -153,7 +157,7 @@ class Command(DurableCommand):
             self.stderr.write(hint, self.style.WARNING)
         if verb in ("resume", "retry") and chosen.refused.keys() & {Status.DELAYED, Status.WAITING}:
             self.stderr.write(SEE_ADMIN, self.style.WARNING)
-        consequences = describe_consequences(chosen.consequences)
+        consequences = describe_consequences(chosen.consequences) + _describe_changes(chosen)
         if options["dry_run"]:
             self.stdout.write("\n".join([f"{count:,} would be {done}", *consequences]))
             if skipped := _describe_skipped(chosen, "would be skipped"):
@@ -168,7 +172,7 @@ class Command(DurableCommand):
         changed = failed = 0
         with ProgressBar(len(chosen.ids), self.stderr) as progress:
             for ids, alias in chosen.batches():
-                result = _change_batch(verb, ids, alias, options, chosen.intent)
+                result = _change_batch(verb, ids, alias, options, chosen)
                 if options["ids"] and verb == "fork" and result.returned:
                     self.stdout.write("\n".join(map(printable, result.returned)))
                 changed += len(result.returned)
@@ -193,17 +197,29 @@ class Command(DurableCommand):
 
 
 def _change_batch(
-    verb: str, ids: list[str], using: str, options: dict[str, Any], intent: Intent
+    verb: str, ids: list[str], using: str, options: dict[str, Any], chosen: SelectedRuns
 ) -> BatchResult:
     more = {name: options[name] for name in PARAMETERS.get(verb, ())}
+    if verb == "accept":
+        more["found"] = chosen.changed_calls
     if len(options["ids"]) == 1:  # A user who names one run gets the full reason if it can't be changed.
-        return BatchResult(
-            getattr(control, "accept_arguments" if verb == "accept" else verb)(ids, **more), []
+        act = (
+            partial(change_runs, verb, get_addresses(ids), commands.accept)
+            if verb == "accept"
+            else partial(getattr(control, verb), ids)
         )
+        return BatchResult(act(**more), [])
     if verb in ("resume", "retry", "rewind", "fork"):
-        more["intent"] = intent
+        more["intent"] = chosen.intent
     command = getattr(commands, verb)
     return apply_to_batch(verb, lambda part: command(part, using=using, **more).changed, ids, using)
+
+
+def _describe_changes(chosen: SelectedRuns) -> list[str]:
+    """Return a line for each call whose arguments would be accepted, such as "mail: subject (3 runs)"."""
+    calls = [call for each in chosen.changed_calls.values() for call in each]
+    counts = Counter(f"{call.called}: {', '.join(call.parameters) or 'all arguments'}" for call in calls)
+    return [printable(f"{text} ({pluralize(count, 'run')})") for text, count in counts.most_common()]
 
 
 def _describe_skipped(chosen: SelectedRuns, verb: str, outdated: int = 0) -> str:

@@ -110,8 +110,18 @@ class Reason:
         return _("No action needed.")
 
     def __str__(self) -> str:
-        since = _("Since %(time)s.") % {"time": format_time(self.since)} if self.since else ""
-        return " ".join(filter(None, [self.text, since, self.ending]))
+        return describe_reason(self, [self])
+
+
+def get_ending(reason: Reason, reasons: Sequence[Reason]) -> str:
+    """Return the ending of one of a run's reasons, unless it would deny that another one needs attention."""
+    is_misleading = reason.ending == _("No action needed.") and any(each.needs_you for each in reasons)
+    return "" if is_misleading else reason.ending
+
+
+def describe_reason(reason: Reason, reasons: Sequence[Reason]) -> str:
+    since = _("Since %(time)s.") % {"time": format_time(reason.since)} if reason.since else ""
+    return " ".join(filter(None, [reason.text, since, get_ending(reason, reasons)]))
 
 
 # Somebody chose these waits, so they are not shown as faults, although only a person can end them.

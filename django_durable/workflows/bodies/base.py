@@ -207,6 +207,8 @@ class Body:
         self.check_end(error)
         ending = self.context.stop.reason or (None if error is None else unwrap_control_flow(error))
         if ending is not None and ending is not error:
+            if error is not None and ending.__traceback__ is None:  # The function got another in its place.
+                ending = ending.with_traceback(error.__traceback__)
             raise ending from ending.__cause__
 
     async def _load_tenant(self) -> Any:

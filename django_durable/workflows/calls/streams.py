@@ -74,7 +74,7 @@ def _append(
     if current_workflow() is None:
         return at_once(write_from_step)
     title = CLOSE_CALL if name == CLOSE_STREAM else "write_stream()"
-    return context.on_loop_if_recorded(base.record_call(context, name, title, write, key, value))
+    return context.on_loop_if_recorded(base.record_call(context, name, title, write, key=key, value=value))
 
 
 def read_stream(run: RunAddress, key: str, position: int) -> Iterator[Any]:

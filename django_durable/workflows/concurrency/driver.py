@@ -17,7 +17,6 @@ from django_durable.workflows.concurrency.cancellations import AsyncCall, CallCa
 from django_durable.workflows.concurrency.result_order import UNRECORDED
 from django_durable.workflows.concurrency.state import AsyncState, function_here
 from django_durable.workflows.concurrency.watcher import watch
-from django_durable.workflows.replay.call_summary import CallSummary
 from django_durable.workflows.replay.records import (
     AwaitResult,
     CallRequest,
@@ -73,7 +72,7 @@ def begin_async_call(context: AsyncState, request: CallRequest) -> Coroutine[Any
     if context.stop.has_raised and not _may_clean_up(context):
         return _refuse(context, call)
     if (context.failures.has_errors and context.numbering.has_tasks) or context.journal.retry_state.calls:
-        context.call = CallSummary.of(call, arguments)
+        context.call = context.summarize_call(call, arguments, is_checked=False)
     numbers: list[StepNumber] = []
     context.numbering.noted = numbers
     context.numbering.noted_wait = None

@@ -15,7 +15,11 @@ from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.state.rules import Rules
 
 RULES_OF_0_12 = Rules(
-    no_effects=False, unchanged_arguments=False, saved_results=False, confirm_unsaved=compare_with_row
+    no_effects=False,
+    unchanged_arguments=False,
+    saved_results=False,
+    confirm_unsaved=compare_with_row,
+    whole_arguments=False,
 )
 
 

@@ -3,14 +3,13 @@
 import copy
 from collections import defaultdict, deque
 from collections.abc import Iterable
-from dataclasses import MISSING, fields
-from functools import lru_cache
+from dataclasses import MISSING
 from operator import is_
 from typing import Any
 
 from django_durable.payloads.classes import is_dataclass, is_namedtuple
 from django_durable.payloads.outlines import DICTS, SCALARS
-from django_durable.payloads.pydantic_models import is_model
+from django_durable.payloads.pydantic_models import list_data_fields
 
 COLLECTIONS = (list, set, deque, *DICTS)
 
@@ -146,18 +145,7 @@ def _is_scalar(kind: type) -> bool:
 
 
 def _list_fields(kind: type) -> tuple[str, ...]:
-    return () if kind.__class__.__hash__ is None else _list_data_fields(kind)
-
-
-@lru_cache(maxsize=1024)
-def _list_data_fields(kind: Any) -> tuple[str, ...]:
-    """Return the attributes that hold the data of a dataclass or a pydantic model, but not its caches.
-
-    An object that has an identity of its own or owns a resource isn't data, and so has none.
-    """
-    if is_dataclass(kind) and kind.__eq__ is not object.__eq__ and not hasattr(kind, "__del__"):
-        return tuple(each.name for each in fields(kind) if each.compare and not each.name.startswith("_"))
-    return (*kind.model_fields, "__pydantic_fields_set__", "__pydantic_extra__") if is_model(kind) else ()
+    return () if kind.__class__.__hash__ is None else list_data_fields(kind)
 
 
 def _is_frozen(kind: Any) -> bool:

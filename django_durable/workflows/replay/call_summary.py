@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from django_durable.payloads.supported_types import holds_frozendict
+lazy from django_durable.payloads.canonical import CanonicalWriter
 lazy from django_durable.runs.fingerprints import LENGTH, dump_call, hash_text, iter_secrets, normalize_call
 
 
@@ -15,7 +16,11 @@ class CallSummary(NamedTuple):
     has_frozendict: bool = False  # Releases before 0.13.0 couldn't compare such arguments.
 
     @classmethod
-    def of(cls, title: str, arguments: tuple[object, ...]) -> CallSummary:
+    def of(cls, title: str, arguments: tuple[object, ...], writer: CanonicalWriter | None) -> CallSummary:
+        """Summarize a call. A run that began before 0.13.0 has no `writer`, and hashes the stored form."""
+        if writer is not None:
+            text = writer.write(arguments)
+            return cls(title, text if writer.is_complete else None)
         try:
             text = dump_call((arguments, {}))
         except Exception:  # A step may take anything, including values whose codec fails or needs a query.

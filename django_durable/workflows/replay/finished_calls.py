@@ -6,11 +6,11 @@ again. Calls in an `except` block don't count, because they belong to the failur
 """
 
 import sys
+from collections.abc import Callable
 from functools import cached_property
 
 from django_durable.core.headers import FINISHED_HEADER
 from django_durable.core.run import Run
-from django_durable.declarations.registry import Call
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.workflows.replay.call_summary import CallSummary
 from django_durable.workflows.replay.failures import Failures, Kind
@@ -26,12 +26,14 @@ class FinishedCalls:
         self._names: dict[int, str] = {}  # by step number
         self._after_failure: dict[int, str] = {}  # the hashes of the calls since the first error
 
-    def note(self, number: int, name: str, call: Call, *, is_recorded: bool) -> bool:
+    def note(
+        self, number: int, name: str, summarize: Callable[[], CallSummary], *, is_recorded: bool
+    ) -> bool:
         """Note a call of a step. Return whether it has succeeded before, although it has no record now."""
         self._names[number] = name
         if not (self._has_stored or self._failures.has_errors) or self._failures.is_cause_of(sys.exception()):
             return False
-        hashes = list(CallSummary.of(name, call).iter_hashes(self._run.id))
+        hashes = list(summarize().iter_hashes(self._run.id))
         if self._failures.has_errors:
             self._after_failure[number] = hashes[0]
         if is_recorded:  # The retry has kept it, so an equal call is a further one.

@@ -10,7 +10,7 @@ from contextvars import ContextVar
 from typing import Any, NamedTuple
 
 from django_durable.core.conf import settings
-from django_durable.core.run import ANOTHER_WORKER, END_OF_PAUSE, Run
+from django_durable.core.run import ANOTHER_WORKER, END_OF_PAUSE
 from django_durable.database import clock
 from django_durable.database.retry import retry_on_outage
 from django_durable.workflows.state.activity import Activity
@@ -24,9 +24,6 @@ STEPS_SHARE_WITH_VERSION = 4 / 5
 
 # A loop around a short asyncio.sleep() would keep drain() busy forever, so it stops for this many seconds.
 BREAK_IN_DRAIN = 60.0
-
-# A test's function that gets the run, and the number, the name and the arguments of each durable call
-type CallObserver = Callable[[Run, int, str, Any], None]
 
 is_draining: ContextVar[bool] = ContextVar("durable_is_draining", default=False)  # set by a test's drain()
 
@@ -55,9 +52,8 @@ class Host:
     shares_loop = False  # whether other runs execute on the same event loop
     watches_runs = False  # whether it notices that a run has been cancelled, and stops its code
 
-    def __init__(self, writer: Writer, on_call: CallObserver | None = None) -> None:
+    def __init__(self, writer: Writer) -> None:
         self.writer = writer
-        self.on_call = on_call
         self.stopping = threading.Event()  # set once the worker shuts down
         self.shutdown: Shutdown | None = None
         self.paused_names: tuple[str, ...] = ()

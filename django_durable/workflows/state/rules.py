@@ -1,7 +1,7 @@
 """Lists the rules that an execution may be exempt from.
 
 A run keeps the rules of the release that began it (`workflows.earlier`), and a dry run checks some things in
-its own way (`inspection.dry_run`). The code that enforces a rule asks only whether it applies.
+its own way (`inspection.divergences`). The code that enforces a rule asks only whether it applies.
 """
 
 from collections.abc import Callable
@@ -27,6 +27,7 @@ class Rules(NamedTuple):
     # What the code must have in common with the stored run
     valid_start: bool = True  # The run's arguments fit the function, and its tenant's schema exists.
     same_arguments: bool = True  # Each call has the arguments that it has recorded.
+    whole_arguments: bool = True  # A new call records each of them whole, rather than an outline of all.
     same_enqueues: bool = True  # An enqueue can take the record of another function only after a rename.
     no_skipped_calls: bool = True  # The function makes all recorded calls before it ends.
     own_undos: bool = True  # The record of a step with an undo isn't a copy of another run's.

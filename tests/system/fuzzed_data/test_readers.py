@@ -12,7 +12,7 @@ from django.core.management import CommandError, call_command
 
 from django_durable import workflow
 from django_durable.exceptions import PayloadUnreadable
-from django_durable.management.export import run_document
+from django_durable.inspection.export import run_document
 from django_durable.payloads.serializer import decode, decode_error
 from tests.support.sizes import FIRST_FRESH_SEED, size
 from tests.support.workers import database_url

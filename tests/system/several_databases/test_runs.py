@@ -229,10 +229,10 @@ def test_unfinished_runs_are_replayed_in_all_databases_or_in_the_given_one():
         out = StringIO()
         with pytest.raises(CommandError):
             call_command("durable_replay", unfinished=True, format="json", stdout=out, **options)
-        return [group["ids"] for group in json.loads(out.getvalue())["mismatches"]]
+        return {tuple(group["ids"]) for group in json.loads(out.getvalue())["mismatches"]}
 
-    assert mismatched() == [[near.id, far.id]]
-    assert mismatched(database="second") == [[far.id]]
+    assert mismatched() == {(near.id, far.id)}
+    assert mismatched(database="second") == {(far.id,)}
 
 
 def test_assert_survives_resets_all_databases_before_each_crash():

@@ -294,6 +294,8 @@ class Model:
                 continue
             if (old.status, run.status) == ("ENQUEUED", "DELAYED") and writers - {*after.workers.values()}:
                 continue  # A worker without a row has no known format, so its claim postpones a gated run.
+            if (old.status, run.status) == ("DELAYED", "WAITING"):
+                continue  # A run that has waited for other code is woken instead of being queued.
             is_outcome = run.status != old.status and run.status in ("SUCCESS", "ERROR", "WAITING", "DELAYED")
             is_revived = old.status in FINAL and run.status != old.status
             has_continued = run.input != old.input and run.program == old.program

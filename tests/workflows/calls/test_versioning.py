@@ -4,6 +4,7 @@ import pytest
 
 from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow
 from django_durable.exceptions import UnexpectedStep
+from tests.support.stopped_runs import raise_mismatch
 from tests.support.worker_jobs import end_delays
 
 pytestmark = pytest.mark.django_db
@@ -128,7 +129,7 @@ def test_calling_patch_does_not_hide_a_replay_mismatch_in_a_later_step(deploy, d
     change(other)
     drain()
     with pytest.raises(UnexpectedStep, match=r"patch\(\)"):
-        run.result()
+        raise_mismatch(run)
 
 
 def test_the_replay_check_names_a_recorded_patch_that_is_missing_from_the_code(deploy):

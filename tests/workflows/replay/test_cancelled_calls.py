@@ -144,7 +144,7 @@ def test_a_replay_raises_unexpected_step_if_another_step_replaces_a_cancelled_on
             die_once()
 
     run = die_once.then_run(changed.enqueue())
-    assert run.status == Status.ERROR
+    assert run.status == Status.DELAYED
     assert "UnexpectedStep" in run.record.error
     assert "patient" in run.record.error
 

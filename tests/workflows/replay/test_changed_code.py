@@ -5,9 +5,10 @@ from django.db import IntegrityError, transaction
 
 import django_durable
 from django_durable import Status, control, recv, send, step, workflow
-from django_durable.exceptions import UnexpectedStep
+from django_durable.exceptions import ControlFlow, UnexpectedStep
 from django_durable.testing import advance
 from tests.factories import StepFactory, WorkflowFactory
+from tests.support.stopped_runs import raise_mismatch
 from tests.testapp.workflows import echo
 
 
@@ -21,7 +22,7 @@ def two():
     return 2
 
 
-def test_a_step_that_differs_from_the_history_fails_the_run_with_both_step_names(die_once):
+def test_a_step_that_differs_from_the_history_stops_the_run_with_both_step_names(die_once):
     hits = []
 
     @step
@@ -36,7 +37,7 @@ def test_a_step_that_differs_from_the_history_fails_the_run_with_both_step_names
     run = die_once.then_run(body.using(id="w").enqueue())
     assert hits == []
     with pytest.raises(UnexpectedStep) as raised:
-        run.result()
+        raise_mismatch(run)
     told = str(raised.value)
     assert all(part in told for part in ("'w'", "step 1", repr(one.name), repr(other.name)))
 
@@ -74,7 +75,6 @@ def test_a_step_added_before_a_wait_with_a_timeout_does_not_execute(db, wait, is
     assert not control.replay(run.id).fits
 
     is_deployed = False
-    run.retry()
     advance(600)
     assert run.status == Status.SUCCEEDED
 
@@ -106,19 +106,18 @@ def test_a_run_with_an_undo_survives_the_rollback_of_a_step_added_before_its_wai
     assert (run.result_now, run.follow_ups()) == ("paid", [])
 
 
-def test_an_unexpected_step_fails_the_run_even_if_attempts_are_left(die_once):
+def test_an_unexpected_step_stops_the_run_without_using_an_attempt(die_once):
     @workflow(max_attempts=5)
     def body():
         one() if die_once.alive else two()
         die_once()
 
     run = die_once.then_run(body.enqueue())
-    assert run.status == Status.ERROR
-    assert run.record.attempt == 1
+    assert run.status == Status.DELAYED
+    assert run.record.attempt == 0
 
 
-@pytest.mark.parametrize("caught", [Exception, BaseException])
-def test_a_swallowed_unexpected_step_is_raised_at_every_later_call_and_fails_the_run(die_once, caught):
+def test_a_swallowed_mismatch_is_raised_at_every_later_call_and_stops_the_run(die_once):
     hits = []
     raised = []
 
@@ -131,7 +130,7 @@ def test_a_swallowed_unexpected_step_is_raised_at_every_later_call_and_fails_the
         for call in (one if die_once.alive else two, later, later):
             try:
                 call()
-            except caught as error:
+            except BaseException as error:
                 raised.append(type(error))
                 if die_once.alive:
                     raise
@@ -140,8 +139,8 @@ def test_a_swallowed_unexpected_step_is_raised_at_every_later_call_and_fails_the
 
     run = die_once.then_run(stubborn.enqueue())
     assert hits == []
-    assert raised == [UnexpectedStep] * 3
-    assert run.status == Status.ERROR
+    assert raised == [ControlFlow] * 3
+    assert run.status == Status.DELAYED
 
 
 def test_renaming_the_function_of_an_explicitly_named_step_does_not_break_replay(die_once):

@@ -10,6 +10,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import drain
 from tests.support.declarations import undeclare
+from tests.support.stopped_runs import raise_mismatch
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
@@ -152,10 +153,10 @@ def test_a_run_stops_if_an_enqueue_takes_the_record_of_another_that_it_still_mak
     assert "confirm" in control.replay(run).divergence
     wake(run)
     with pytest.raises(UnexpectedStep):
-        run.result()
+        raise_mismatch(run)
 
     deploy(build(*old))
-    run.retry()
+    control.set_delay(run, delay=0)
     drain()
     assert (run.status, effects) == ("SUCCESS", before)
 
@@ -167,7 +168,7 @@ def test_only_a_run_of_an_earlier_release_continues_if_the_function_was_replaced
 
     assert control.replay(run).fits != is_strict
     wake(run)
-    assert (run.status, sorted(effects)) == ("ERROR" if is_strict else "SUCCESS", ["crm", "mail"])
+    assert (run.status, sorted(effects)) == ("DELAYED" if is_strict else "SUCCESS", ["crm", "mail"])
 
 
 def test_an_alias_is_not_another_function():

@@ -9,6 +9,7 @@ from django_durable import Status, apatch, arecv, control, keyed, recv, send, sl
 from django_durable.exceptions import CallLeftBehind, UnexpectedStep
 from django_durable.testing import freeze
 from tests.support.lenient_runs import begin_in_0_12
+from tests.support.stopped_runs import raise_mismatch
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 hits: list[str] = []
@@ -112,7 +113,7 @@ async def other(who):
 
 
 @pytest.mark.parametrize("ends", [False, True], ids=["it waits", "it ends"])
-def test_a_run_fails_with_a_hint_if_new_code_drops_an_asyncio_task_that_has_recorded_calls(
+def test_a_run_stops_with_a_hint_if_new_code_drops_an_asyncio_task_that_has_recorded_calls(
     deployed, drain, ends
 ):
     async def after():
@@ -122,8 +123,8 @@ def test_a_run_fails_with_a_hint_if_new_code_drops_an_asyncio_task_that_has_reco
     run = deployed(lambda: only_these(one("a")), after)
     send(run, "wake", "a")
     drain()
-    with pytest.raises(CallLeftBehind, match="keep it behind patch") as raised:
-        run.result()
+    with pytest.raises(CallLeftBehind, match="make the change with patch") as raised:
+        raise_mismatch(run)
     assert isinstance(raised.value, UnexpectedStep)
 
 
@@ -168,7 +169,7 @@ CHANGES = {
 
 
 @pytest.mark.parametrize("change", CHANGES)
-def test_asyncio_tasks_that_no_longer_match_the_history_fail_the_run_before_any_new_step(
+def test_asyncio_tasks_that_no_longer_match_the_history_stop_the_run_before_any_new_step(
     deployed, drain, change
 ):
     run = deployed(*CHANGES[change])
@@ -176,7 +177,7 @@ def test_asyncio_tasks_that_no_longer_match_the_history_fail_the_run_before_any_
     send(run, "wake", "a")
     drain()
     with pytest.raises(CallLeftBehind):
-        run.result()
+        raise_mismatch(run)
     assert hits == ["a"]
 
 
@@ -308,7 +309,7 @@ def test_moving_a_keyed_block_into_a_nested_asyncio_task_does_not_repeat_its_ste
     assert hits == ["a", "a"]
 
 
-def test_a_run_fails_if_its_replay_skips_a_call_recorded_in_a_keyed_block(drain):
+def test_a_run_stops_if_its_replay_skips_a_call_recorded_in_a_keyed_block(drain):
     keys = ["first", "second"]
 
     @workflow(name="keys.dropped")
@@ -324,7 +325,7 @@ def test_a_run_fails_if_its_replay_skips_a_call_recorded_in_a_keyed_block(drain)
     send(run, 1, "second")
     drain()
     with pytest.raises(CallLeftBehind, match="=first:1"):
-        run.result()
+        raise_mismatch(run)
 
 
 def test_the_timeout_of_arecv_in_an_asyncio_task_does_not_restart_on_replay(drain):

@@ -11,6 +11,7 @@ from django_durable import Handle, Status, arecv, control, recv, send, step, wor
 from django_durable.exceptions import ArgumentsChanged, CallLeftBehind, NeedsStep, UnexpectedStep
 from django_durable.testing import advance, drain
 from tests.support.lenient_runs import begin_in_0_12
+from tests.support.stopped_runs import raise_mismatch
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
@@ -163,7 +164,7 @@ def test_a_replay_that_returns_early_does_not_succeed(is_async):
     send(run, None)
     drain()
     with pytest.raises(CallLeftBehind, match="mail"):
-        run.result()
+        raise_mismatch(run)
 
 
 def test_a_replay_that_continues_as_new_early_does_not_skip_its_history():
@@ -181,7 +182,7 @@ def test_a_replay_that_continues_as_new_early_does_not_skip_its_history():
     send(run, None)
     drain()
     with pytest.raises(CallLeftBehind, match="mail"):
-        run.result()
+        raise_mismatch(run)
 
 
 @pytest.mark.parametrize("is_added", [False, True])
@@ -200,7 +201,7 @@ def test_a_mismatch_names_the_enqueued_workflow_and_the_line(is_added):
     send(run, None)
     drain()
     with pytest.raises(UnexpectedStep, match=r"test_exact_replays\.py:\d+") as raised:
-        run.result()
+        raise_mismatch(run)
     assert "test_exact_replays.child" in str(raised.value)
 
 
@@ -220,7 +221,7 @@ def test_an_enqueue_that_is_added_before_another_is_not_taken_for_a_changed_argu
     send(run, None)
     drain()
     with pytest.raises(UnexpectedStep, match=r"test_exact_replays\.close") as raised:
-        run.result(timeout=0)
+        raise_mismatch(run)
     assert not isinstance(raised.value, ArgumentsChanged)
 
 

@@ -292,7 +292,7 @@ def test_a_replay_keeps_the_order_of_an_asyncio_timeout_and_a_later_step_result(
     assert control.replay(run.id).fits
 
 
-def test_a_run_fails_instead_of_hanging_if_its_replay_skips_a_recorded_call(die_once, monkeypatch):
+def test_a_run_stops_instead_of_hanging_if_its_replay_skips_a_recorded_call(die_once, monkeypatch):
     monkeypatch.setattr("django_durable.workflows.concurrency.result_order.SKIP_AFTER", 0.001)
     branches = [[1, 0], [0]]
 
@@ -311,8 +311,8 @@ def test_a_run_fails_instead_of_hanging_if_its_replay_skips_a_recorded_call(die_
         let_the_next_end()
 
     run = die_once.then_run(changed.enqueue())
-    with pytest.raises(CallLeftBehind):
-        run.result()
+    assert run.status == "DELAYED"
+    assert CallLeftBehind.__name__ in run.record.error
 
 
 def test_a_branch_cancelled_during_replay_does_not_block_other_branches(die_once):

@@ -506,7 +506,7 @@ def test_the_replay_check_detects_a_changed_batch_step_without_modifying_rows():
     function = increment_plainly
     assert not control.replay(run.id).fits
     with pytest.raises(UnexpectedStep):
-        finish(run)
+        drain(raise_errors=True)
 
 
 def test_assert_survives_passes_for_a_workflow_that_uses_in_batches():

@@ -26,6 +26,7 @@ from django_durable.models import StepOutput
 from django_durable.testing import crash_at, drain, shift
 from django_durable.testing.draining import EndlessDrain
 from tests.support.declarations import undeclare
+from tests.support.stopped_runs import raise_mismatch
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
@@ -115,7 +116,7 @@ def test_another_call_in_its_place_stops_the_run_until_the_code_is_restored(begu
 
     proceed(run)
     with pytest.raises(UnexpectedStep):
-        run.result(timeout=0)
+        raise_mismatch(run)
     assert (len(keys), effects) == (1, [])
 
     deploy(lambda: charge())
@@ -213,7 +214,7 @@ class TestAsyncWorkflows:
         deploy(build(new))
         assert not control.replay(run).fits
         proceed(run)
-        assert (run.status, len(keys)) == (Status.FAILED, 1)
+        assert (run.status, len(keys)) == (Status.DELAYED, 1)
 
     def test_it_keeps_its_key_if_a_task_has_made_a_call_since_it_began(self, is_async):
         charge = build_charge(is_async=is_async, max_attempts=2, interval=600)
@@ -300,7 +301,7 @@ def test_a_retry_holds_each_of_several_concurrent_steps_to_its_place():
     deploy(edited)
     proceed(run)
     with pytest.raises(UnexpectedStep):
-        run.result(timeout=0)
+        raise_mismatch(run)
 
 
 @pytest.mark.parametrize("kind", ["without a key", "own key", "atomic", "earlier release"])

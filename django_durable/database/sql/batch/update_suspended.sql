@@ -35,7 +35,7 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
         wait_topics = (
             SELECT array_agg(each.topic) FROM json_array_elements_text(asleep.several::json) AS each (topic)
         ),
-        claims = 0, expires_at = NULL,
+        claims = 0, expires_at = NULL, error = CASE WHEN {{stop_mark}} = '' THEN w.error END,
         claim_seq = CASE
             WHEN (SELECT q.waiting_holds_slot FROM durable_queue AS q WHERE q.name = w.queue) IS NOT FALSE
             THEN w.claim_seq

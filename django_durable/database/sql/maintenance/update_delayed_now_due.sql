@@ -2,7 +2,7 @@
 --   indexes    durable_due, durable_workflow_status_pkey
 --   planner    no sorts
 --   locks      FOR UPDATE SKIP LOCKED, in delay_until order
---   returns    id, queue, status; a trigger keeps a run delayed if it has to wait for its turn
+--   returns    id, queue, status; triggers keep a run delayed if it has to wait for its turn, and wake a stopped one
 WITH due AS MATERIALIZED (
     SELECT w.id, w.seq, w.delay_until
     FROM durable_workflow_status AS w

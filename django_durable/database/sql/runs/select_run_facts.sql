@@ -42,7 +42,7 @@ SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows',
         ) IS NOT NULL
         ELSE false
     END,
-    CASE WHEN w.status = 'DELAYED' THEN {{has_changed_arguments}} END IS TRUE,
+    CASE WHEN w.completed_at IS NULL THEN {{has_changed_arguments}} END IS TRUE,
     CASE
         WHEN NOT w.headers ? 'begun' OR w.status = 'SUCCESS' THEN false
         WHEN w.status = 'ERROR' THEN {{error_class}} = ANY(%(interruptions)s::text[])

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Any
 
-from django_durable import control, step
+from django_durable import step
 from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.system.simulation import programs
 from tests.system.simulation.features.base import Family
@@ -30,7 +30,7 @@ class DeployedWorkflows(dict):
 
 
 class Deploys(Family):
-    """The bad code starts no undo. After the rollback, the model's other checks see that all runs finish."""
+    """The bad code fails no run. After the rollback, the model's other checks see that all runs finish."""
 
     features = ("deploy",)
 
@@ -57,8 +57,6 @@ class Deploys(Family):
         self.world.deploy(self._change)
         self.scheduler.wait(lambda: self._is_hit(self.model.state.runs.get(RUN)), self.rng.choice([0.5, 2.0]))
         self.world.deploy(None)
-        if self._is_hit(run := self.model.state.runs.get(RUN)) and run.status == "ERROR":
-            self.world.command(control.retry, ["ERROR"], RUN)
 
     def get_step(self, label: str, usual: Any) -> Any:
         """Change only a step that is recorded. Otherwise, the usual code wouldn't fit after the rollback."""
@@ -68,11 +66,6 @@ class Deploys(Family):
         if self._change == BROKEN:
             raise NameError(label)
         return renamed
-
-    def get_expected_errors(self, run: Run) -> Iterator[str]:
-        """A run may fail if it has nothing to undo."""
-        if any(label == self._label for _, label, *_ in run.program):
-            yield from ("UnexpectedStep", "NameError")
 
     def check_attempt(self, attempt: Attempt) -> Iterator[str]:
         if attempt.label.startswith("renamed"):
