@@ -15,6 +15,7 @@ lazy from django_durable.testing.clock import Clock, freeze, shift
 lazy from django_durable.testing.draining import aadvance, adrain, advance, drain
 lazy from django_durable.testing.eager_mode import eager
 lazy from django_durable.testing.faults import crash_at, fail_step
+lazy from django_durable.testing.saved_histories import assert_replays
 
 __all__ = [
     "Clock",
@@ -24,6 +25,7 @@ __all__ = [
     "advance",
     "assert_enqueued",
     "assert_not_enqueued",
+    "assert_replays",
     "assert_survives",
     "crash_at",
     "drain",
