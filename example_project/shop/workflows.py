@@ -129,7 +129,7 @@ def order_exists(order_id: int) -> bool:
     return Order.objects.filter(pk=order_id).exists()
 
 
-@step(atomic=True)
+@step(atomic=True, ignore_changes=["reason"])  # Rewording a reason doesn't stop a run.
 def decline(order_id: int, reason: str) -> None:
     unshipped = Order.objects.filter(pk=order_id, note="").exclude(state=Order.State.SHIPPED)
     unshipped.update(state=Order.State.DECLINED, note=reason)

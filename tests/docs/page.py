@@ -70,6 +70,7 @@ class Page:
     def _module(self, name):
         if name not in self._modules:
             self._install(name, make_module(name))
+            self._modules[name].__file__ = f"{name.replace('.', '/')}.py"
         return self._modules[name]
 
     def _install(self, name, module):

@@ -1,6 +1,7 @@
 """The shop's workflows, executed without a worker."""
 
 from decimal import Decimal
+from pathlib import Path
 from unittest import mock
 
 from django.core import mail
@@ -10,11 +11,14 @@ from django.test import TestCase, override_settings
 from django_durable import Snooze, Status, retrieve, sleep
 from django_durable.exceptions import Fail
 from django_durable.models import WorkflowStatus
-from django_durable.testing import drain, fail_step
+from django_durable.testing import assert_replays, drain, fail_step
 from shop import catalogue, imports, progress
 from shop.models import CatalogueImport, ImportedRow, Order, Payment, Product, Stock
 from shop.tests.utils import create_order, create_products
 from shop.workflows import confirm, fulfil, import_catalogue, send_confirmation, ship
+
+# To add the history of changed code, run the tests with DURABLE_SAVE_HISTORIES=1.
+HISTORIES = Path(__file__).parent / "histories"
 
 
 @override_settings(SHOP_GATEWAY_SECONDS=0)
@@ -45,6 +49,7 @@ class FulfilTests(TestCase):
         parcel = order.shipments.get()
         assert parcel.tracking_number in mail.outbox[0].body
         assert mail.outbox[0].subject == f"Your order {order.number} is on its way"
+        assert_replays(order.workflow_id, HISTORIES / "shipped")
 
     def test_a_declined_card_releases_the_stock(self) -> None:
         order = self.fulfil(quantity=3, card=Order.Card.DECLINED)
@@ -56,6 +61,7 @@ class FulfilTests(TestCase):
         shown = progress.get_order_progress(order)
         assert (shown.state, shown.ended) == ("Declined", True)
         assert [stage.state for stage in shown.stages] == ["done", "failed", "done", "done", "done"]
+        assert_replays(order.workflow_id, HISTORIES / "declined")
 
     def test_an_order_that_cannot_be_shipped_is_refunded(self) -> None:
         with fail_step(ship, OSError):
@@ -161,6 +167,7 @@ class ImportTests(TestCase):
         assert catalogue_import.finished_at is not None
         lines = ImportedRow.objects.order_by("line").values_list("line", "sku")
         assert list(lines) == [(line, row.sku) for line, row in enumerate(catalogue.rows()[:1203])]
+        assert_replays(run, HISTORIES / "imported")
 
     def test_a_repeated_import_keeps_the_shops_prices(self) -> None:
         rows = catalogue.rows()[:3]

@@ -1,10 +1,11 @@
 from unittest.mock import Mock
 
 import pytest
+from django.contrib.auth.models import User
 from django.core.management import CommandError, call_command
 
-from django_durable import continue_as_new, control, patch, recv, send, step, workflow
-from django_durable.testing import drain
+from django_durable import Fail, continue_as_new, control, patch, recv, send, step, workflow, workflow_id
+from django_durable.testing import crash_at, drain
 from tests.docs.blocks import blocks
 from tests.support.declarations import undeclare
 
@@ -13,7 +14,7 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture
 def page(load_page):
-    return load_page("workflows/versions.md", payments=Mock(), fraud=Mock())
+    return load_page("workflows/versions.md", payments=Mock(), fraud=Mock(), mail=Mock(), warehouse=Mock())
 
 
 @pytest.fixture
@@ -37,7 +38,97 @@ def test_replay_reports_a_mismatch_when_new_code_inserts_a_step(page, old_run):
     report = str(control.replay(old_run.id).divergence)
     assert "check_fraud" in report
     assert "charge" in report
-    assert finish(old_run) == {"ERROR"}
+    assert finish(old_run) == {"DELAYED"}
+
+
+@pytest.fixture
+def pages_test(page, tmp_path, monkeypatch):
+    """Save the history of the page's test, and return a function that runs it with the page's latest code."""
+    names = page.test_a_packed_order.__globals__
+    names["HISTORIES"] = tmp_path
+
+    def run(*, saves=False):
+        names["fulfil"] = page.fulfil
+        monkeypatch.setenv("DURABLE_SAVE_HISTORIES", str(int(saves)))
+        page.test_a_packed_order(None)
+        return len(list(tmp_path.glob("packed/*.json")))
+
+    assert run(saves=True) == 1
+    return run
+
+
+def test_the_test_fails_for_the_inserted_step_and_passes_with_the_patch(page, pages_test):
+    page.run_snippet("# Breaks", __name__="shop.workflows")
+    with pytest.raises(AssertionError, match=r"called 'check_fraud'.*has 'charge'.*patch\(\)"):
+        pages_test()
+    page.run_snippet("if patch(")
+    with pytest.warns(UserWarning, match="DURABLE_SAVE_HISTORIES=1"):
+        assert pages_test() == 1
+    assert pages_test(saves=True) == pages_test() == 2
+
+
+def test_the_option_accepts_a_reworded_subject(page, pages_test, old_run):
+    undeclare("shop.workflows.fulfil")
+
+    @workflow(name="shop.workflows.fulfil")
+    def fulfil(order_id):
+        page.charge(order_id)
+        page.notify(order_id, "Thanks")
+        recv("packed")
+
+    page.fulfil = fulfil
+    with pytest.raises(AssertionError, match=r"ignore_changes=\['subject'\]"):
+        pages_test()
+    page.run_snippet("ignore_changes", __name__="shop.workflows")
+    pages_test()
+    assert finish(old_run) == {"SUCCESS"}
+
+
+def test_the_command_accepts_the_changes_of_waiting_runs(page, old_run):
+    undeclare("shop.workflows.fulfil")
+    workflow(name="shop.workflows.fulfil")(
+        lambda order_id: [page.charge(order_id), page.notify(order_id, "Thanks"), recv("packed")]
+    )
+    (block,) = blocks("console", "docs/workflows/versions.md")
+    call_command(*block.split()[3:], "--noinput")
+    assert finish(old_run) == {"SUCCESS"}
+
+
+def test_a_late_patch_serves_the_runs_from_before_and_after_the_deploy(page, old_run):
+    page.run_snippet("# Breaks", __name__="shop.workflows")
+    newer_run = page.fulfil.enqueue(2)
+    drain()
+    undeclare("shop.workflows.fulfil")
+
+    @workflow(name="shop.workflows.fulfil")
+    def fulfil(order_id):
+        if patch("fraud check") or workflow_id() in [newer_run.id]:
+            page.check_fraud(order_id)
+        page.charge(order_id)
+        page.notify(order_id, "Thank you")
+        recv("packed")
+
+    assert finish(old_run, newer_run, fulfil.enqueue(3)) == {"SUCCESS"}
+    assert [call.args for call in page.fraud.check.call_args_list] == [(2,), (3,)]
+
+
+def test_the_export_continues_with_the_page_at_which_it_has_crashed(page):
+    User.objects.bulk_create(User(username=str(number)) for number in range(2500))
+    uploaded = []
+
+    def upload(users):
+        if len(uploaded) == 1000 and page.warehouse.upload.call_count == 2:
+            raise Fail("The warehouse is down.")
+        uploaded.extend(user["pk"] for user in users)
+
+    page.warehouse.upload.side_effect = upload
+    run = page.export_users.enqueue()
+    drain()
+    run.retry()
+    with crash_at(page.export_page):
+        drain()
+    assert run.status == "SUCCESS"
+    assert uploaded == sorted(User.objects.values_list("pk", flat=True))
 
 
 def test_durable_replay_lists_the_runs_that_do_not_match(page, capsys):
@@ -68,6 +159,7 @@ def test_a_run_with_changed_arguments_waits_until_they_are_accepted(page, old_ru
     @workflow(name="shop.workflows.fulfil")
     def fulfil(order_id):
         page.charge(str(order_id))
+        page.notify(order_id, "Thank you")
         recv("packed")
 
     assert not control.replay(old_run.id).fits
@@ -96,7 +188,7 @@ def test_the_command_for_a_group_accepts_its_runs(page):
     assert {run.status for run in runs} == {"SUCCESS"}
 
 
-def test_a_run_that_a_patch_restarts_finishes_although_durable_replay_rejects_it(old_run, capsys):
+def test_a_run_that_a_patch_restarts_passes_durable_replay_and_finishes(old_run):
     undeclare("shop.workflows.fulfil")
 
     @workflow(name="shop.workflows.fulfil")
@@ -105,9 +197,7 @@ def test_a_run_that_a_patch_restarts_finishes_although_durable_replay_rejects_it
             continue_as_new(order_id)
         recv("packed")
 
-    with pytest.raises(CommandError):
-        call_command("durable_replay", "--unfinished")
-    assert "the history continues with 'charge', but the code ends" in capsys.readouterr().out
+    call_command("durable_replay", "--unfinished")
     assert finish(old_run) == {"SUCCESS"}
 
 
@@ -125,6 +215,7 @@ def test_runs_enqueued_under_a_workflows_old_name_continue_through_its_alias(pag
     @workflow(aliases=["shop.workflows.fulfil"])
     def fulfil_order(order_id):
         page.charge(order_id)
+        page.notify(order_id, "Thank you")
         recv("packed")
 
     assert finish(old_run) == {"SUCCESS"}
