@@ -95,7 +95,7 @@ def call_and_compare(body: Body, row: WorkflowStatus) -> list[Divergence]:
         raise body.argument_error
     found = [*map(_describe_mismatch, context.mismatches)]
     if context.realignment is not None:
-        found += _list_left_out(context, context.realignment.list_unused(), end)
+        found += _list_left_out(row, context, context.realignment.list_unused(), end)
     elif divergence := _find_divergence(row, context, end):
         found.append(divergence)
         if isinstance(end.error, exceptions.UnexpectedStep) and context.fit.find_skipped():
@@ -119,13 +119,16 @@ def _describe_mismatch(error: BaseException) -> Divergence:
     return Divergence(cause, str(error))
 
 
-def _list_left_out(context: DryContext, unused: list[StoredCheckpoint], end: BodyResult) -> list[Divergence]:
+def _list_left_out(
+    row: WorkflowStatus, context: DryContext, unused: list[StoredCheckpoint], end: BodyResult
+) -> list[Divergence]:
     """Describe the records that are left after a realignment, unless a mismatch has named them already."""
     named = {each.number for each in context.mismatches if isinstance(each, exceptions.UnexpectedStep)}
-    rows = [row for row in unused if row.step not in named and not row.name.startswith(PATCH)]
-    if rows and end.error is not None and context.stopped_at is None:  # A new step's result was missing.
+    rows = [each for each in unused if each.step not in named and not each.name.startswith(PATCH)]
+    is_at_its_wait = row.status == Status.WAITING and context.stopped_at and not _compare_topics(row, context)
+    if rows and end.error is not None and not is_at_its_wait:  # The result of a new call was missing.
         return [Divergence(CUT_OFF)]
-    causes = (f"the history has {read_enqueued_name(row) or row.name!r}" for row in rows)
+    causes = (f"the history has {read_enqueued_name(each) or each.name!r}" for each in rows)
     return [Divergence(f"{cause}, but the code doesn't reach it") for cause in causes]
 
 

@@ -22,12 +22,13 @@ from uuid import UUID
 
 from django.conf import settings
 from django.db.models import Model
+from django.tasks import TaskResult
 from django.utils.functional import LazyObject, Promise
 
 from django_durable.payloads.classes import get_class_path, is_dataclass, is_namedtuple
 from django_durable.payloads.errors import is_recorded
 from django_durable.payloads.lazy_instances import Reference
-from django_durable.payloads.outlines import DICTS, build_outline
+from django_durable.payloads.outlines import DICTS, OPAQUE, build_outline
 from django_durable.payloads.pydantic_models import is_model, list_data_fields
 from django_durable.payloads.supported_types import STAND_INS, codec_for
 
@@ -41,15 +42,15 @@ ARRANGEMENTS: dict[type, str] = {
     **dict.fromkeys((set, frozenset), UNORDERED),
     **dict.fromkeys((*DICTS, frozendict), PAIRS),
 }
-EMPTY_FACTORIES = (list, dict, set, tuple, frozenset, frozendict)
+PLAIN_FACTORIES = (None, list, dict, set, tuple, frozenset, frozendict)
 EXACT = Context(prec=MAX_PREC, Emax=MAX_EMAX, Emin=MIN_EMIN, traps=[])
-FRAMEWORKS = ("django.", "django_durable.")  # Their dataclasses, such as TaskResult, hold a changing state.
-GENERATED = object()  # the default of a field that a factory fills
+NEEDS_FIELDS = object()  # stands for a pydantic factory that takes the other fields
 
 
 class Field(NamedTuple):
     name: str
     default: Any = MISSING
+    factory: Any = None
 
 
 @dataclass(slots=True)
@@ -95,9 +96,7 @@ class CanonicalWriter:
                     texts.append(str(member))
                 elif kind is float or kind is bool:
                     # The last digit of a sum depends on its order. Adding zero removes the sign of -0.0.
-                    texts.append(
-                        f"{member + 0.0:.0f}" if member % 1 == 0 and member else f"{member + 0.0:.15g}"
-                    )
+                    texts.append(f"{member + 0.0:.0f}" if member % 1 == 0 else f"{member + 0.0:.15g}")
                 elif id(member) in written:
                     texts.append(written[id(member)][0])
                 else:
@@ -149,17 +148,18 @@ class CanonicalWriter:
             return self.write(value._value_ if issubclass(kind, str | int) else value._name_)
         if (text := _write_scalar(value, STAND_INS.get(get_class_path(kind), kind))) is not None:
             return text
-        if (is_namedtuple(kind) or list_data_fields(kind)) and not get_class_path(kind).startswith(
-            FRAMEWORKS
-        ):
+        if issubclass(kind, TaskResult):  # Its other fields follow the task's progress.
+            return self.write(value.id)
+        if is_namedtuple(kind) or list_data_fields(kind):
             self._records[id(kind)] = _list_fields(kind), self._is_own_class(kind)
             return self._take_record_apart(value)
         if is_dataclass(kind):  # It has an identity of its own, so a step may change it.
-            self.is_complete = False
-            return self.write(build_outline(value))
+            outline, unknown = build_outline(value), self._leave_out()
+            return unknown if OPAQUE in outline else self.write(outline)
         return self._apply_codec(value)
 
     def _take_record_apart(self, record: Any) -> Container:
+        """Return the fields of a dataclass, a named tuple or a pydantic model."""
         kind = type(record)
         declared, is_own = self._records[id(kind)]
         has_fields_set = hasattr(kind, "__pydantic_fields_set__")
@@ -167,13 +167,13 @@ class CanonicalWriter:
         read = vars(record).get if has_fields_set else partial(getattr, record)  # Pydantic might warn.
         values = {
             # A library's factory may note the time, as in the messages of an agent.
-            name: read(name, None) if is_own or default is not GENERATED or name in given else None
-            for name, default in declared
+            name: read(name, None) if is_own or factory in PLAIN_FACTORIES or name in given else None
+            for name, _, factory in declared
         }
-        known = self.fields.setdefault(kind.__name__, [])
+        known = self.fields.setdefault(kind.__qualname__, [])
         known += [name for name in values if name not in known]
-        if self._earlier and (earlier := self._find_earlier_fields(kind.__name__, values)):
-            values = self._restore_fields(record, values, earlier)
+        if self._earlier and (earlier := self._find_earlier_fields(kind.__qualname__, values)):
+            self._restore_fields(record, values, earlier)
         if has_fields_set:
             values |= record.__pydantic_extra__ or {}
         return Container(PAIRS, [*chain(*values.items())])
@@ -184,22 +184,34 @@ class CanonicalWriter:
         # The class may have been renamed.
         return max(filter(set(fields).issuperset, self._earlier.values()), key=len, default=None)
 
-    def _restore_fields(self, record: Any, values: dict[str, Any], earlier: list[str]) -> dict[str, Any]:
-        """Return an instance's values as they were before its class gained, lost or renamed any fields."""
-        gained = [each for each in self._records[id(type(record))][0] if each.name not in earlier]
-        for name in earlier:
-            if name in values:
-                continue
-            if name in getattr(record, "__dict__", ()):  # A stored value keeps a field that was removed.
-                values[name] = vars(record)[name]
-            elif gained:
-                values[name] = values.pop(gained.pop(0).name)
-        for name, default in gained:
-            if default is GENERATED or (default is not MISSING and self._are_equal(values[name], default)):
-                del values[name]
-        return values
+    def _restore_fields(self, record: Any, values: dict[str, Any], earlier: list[str]) -> None:
+        """Make an instance's `values` as they were before its class gained, lost or renamed any fields."""
+        declared, is_own = self._records[id(type(record))]
+        gained = {each.name: values.pop(each.name) for each in declared if each.name not in earlier}
+        lost = [name for name in earlier if name not in values]
+        if lost and set(lost) <= set(getattr(record, "__dict__", ())):
+            # A stored value keeps the fields that were removed. Its new ones were filled as it was loaded.
+            values |= {name: vars(record)[name] for name in lost}
+            return
+        given = [
+            each.name
+            for each in declared
+            if each.name in gained and not self._is_default(each, gained[each.name], is_own=is_own)
+        ]
+        # A field with a value of its own is the likeliest to have replaced a lost one.
+        replacements = [*dict.fromkeys([*given, *gained])][: len(lost)]
+        values |= zip(lost, (gained[each] for each in gained if each in replacements), strict=False)
+        values |= {each: gained[each] for each in given if each not in replacements}
 
-    def _are_equal(self, one: Any, other: Any) -> bool:
+    def _is_default(self, field: Field, value: Any, *, is_own: bool) -> bool:
+        if field.factory is None:
+            return field.default is not MISSING and self.are_equal(value, field.default)
+        if field.factory is NEEDS_FIELDS or not (is_own or field.factory in PLAIN_FACTORIES):
+            return True
+        default = field.factory()
+        return self.are_equal(value, default) or not self.are_equal(default, field.factory())
+
+    def are_equal(self, one: Any, other: Any) -> bool:
         return one is other or self.write(one) == self.write(other)
 
     def _apply_codec(self, value: Any) -> str:
@@ -223,20 +235,18 @@ def _list_fields(kind: Any) -> list[Field]:
         return [Field(name, kind._field_defaults.get(name, MISSING)) for name in kind._fields]
     if is_model(kind):
         return [
-            Field(name, _get_default(MISSING if each.is_required() else each.default, each.default_factory))
+            Field(
+                name,
+                MISSING if each.is_required() else each.default,
+                NEEDS_FIELDS if each.default_factory_takes_validated_data else each.default_factory,
+            )
             for name, each in kind.model_fields.items()
         ]
     return [
-        Field(each.name, _get_default(each.default, each.default_factory))
+        Field(each.name, each.default, None if each.default_factory is MISSING else each.default_factory)
         for each in fields(kind)
         if each.name in list_data_fields(kind)
     ]
-
-
-def _get_default(default: Any, factory: Any) -> Any:
-    if factory is None or factory is MISSING:
-        return default
-    return factory() if factory in EMPTY_FACTORIES else GENERATED
 
 
 def _write_scalar(value: Any, kind: type) -> str | None:

@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 ENCODER = json.JSONEncoder(separators=(",", ":"))
+DECODER = json.JSONDecoder()
 
 
 class Digest(NamedTuple):
@@ -24,7 +25,7 @@ class Digest(NamedTuple):
 
     @classmethod
     def loads(cls, text: str) -> Digest:
-        return cls(**json.loads(text))
+        return cls(**DECODER.raw_decode(text)[0])
 
     def dumps(self) -> str:
         return ENCODER.encode({name: part for name, part in zip(self._fields, self, strict=True) if part})

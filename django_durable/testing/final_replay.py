@@ -132,7 +132,7 @@ def _compare_ends(context: DryContext, outcome: Outcome, divergence: str) -> str
         return f"the recorded run returned, but the replay went on to {context.stopped_at}"
     if divergence == OTHER_VALUE:
         recorded = serializer.decode(outcome.output, run.serialization)
-        return "" if _are_equal(recorded, context.result, context) else divergence
+        return "" if context.hasher.create_writer().are_equal(recorded, context.result) else divergence
     return divergence
 
 
@@ -145,8 +145,3 @@ def _without_logs() -> Iterator[None]:
         yield
     finally:
         logging.disable(before)
-
-
-def _are_equal(one: object, other: object, context: DryContext) -> bool:
-    writer = context.hasher.create_writer()
-    return writer.write(one) == writer.write(other)

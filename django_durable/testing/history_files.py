@@ -55,10 +55,11 @@ def export_family(run: WorkflowStatus) -> list[SavedRun]:
             *runs.filter(pk__in=[*stored.follow_ups, stored.follows]).order_by("created_at"),
         ]
         family += [each for each in related if each not in family]
-    return [_reduce(run_document(member)) for member in family]
+    return [*map(_reduce, family)]
 
 
-def _reduce(document: dict[str, Any]) -> SavedRun:
+def _reduce(stored: WorkflowStatus) -> SavedRun:
+    document = run_document(stored)
     run = document["run"]
     ended = {row["step"] for row in document["steps"]}
     # Failed attempts matter only while their step is unfinished.
@@ -71,6 +72,7 @@ def _reduce(document: dict[str, Any]) -> SavedRun:
     _replace_instants(steps, is_concurrent=any(row["key"] for row in rows))
     saved = {name: run[name] for name in ("name", "id", "status", "rules")}
     saved |= _read_payload("input", run["input"], run["serialization"])
+    saved["wait_topic"] = stored.wait_topic if stored.status == Status.WAITING else None
     saved["headers"] = run["headers"]
     saved["steps"] = steps
     saved["undos"] = [
@@ -89,7 +91,7 @@ def _reduce_step(row: dict[str, Any]) -> dict[str, Any]:
         step["marks"] = marks
     if row["error"] is not None:
         step["error"] = json.loads(unseal(row["error"]), object_hook=_remove_traceback)
-    elif row["output"] is not None:
+    if row["output"] is not None:
         step |= _read_payload(
             "output", FIRST_ATTEMPT if row["name"] == RETRIES else row["output"], row["serialization"]
         )

@@ -84,10 +84,14 @@ def _read(path: Path) -> list[SavedRun]:
 
 def _prepare(runs: list[SavedRun], row: WorkflowStatus) -> list[SavedRun]:
     """Return the runs as they are to be saved, with the digests of their calls."""
-    for candidate in (history_files.normalize(runs, row.created_at), runs):
-        if not (problems := _replay(candidate, str(row._state.db), adds_digests=True)):
-            return candidate
-    raise AssertionError(f"The history can't be saved, because its own code doesn't fit it: {problems[0]}")
+    using, normalized = str(row._state.db), history_files.normalize(runs, row.created_at)
+    if not _replay(normalized, using, adds_digests=True):
+        return normalized
+    if problems := _replay(runs, using, adds_digests=True):
+        raise AssertionError(
+            f"The history can't be saved, because its own code doesn't fit it: {problems[0]}"
+        )
+    return runs
 
 
 def _save(runs: list[SavedRun], folder: Path, saved: list[list[SavedRun]]) -> None:
@@ -148,7 +152,9 @@ def _replay_run(run: SavedRun, using: str, adds_digests: bool) -> list[str]:
     if not workflows.knows(run["name"]):
         return [UNKNOWN.format(name=run["name"])]
     row = history_files.build_row(run)
-    row.status = Status.ENQUEUED  # An unfinished run may end in any way, and go on to new calls.
+    # An unfinished run may end in any way, and go on to new calls.
+    row.wait_topic = run.get("wait_topic")
+    row.status = Status.WAITING if row.wait_topic else Status.ENQUEUED
     digests: dict[int, Digest] = {}
     try:
         divergences, context = check_history(row, history_files.build_history(run), using, digests)

@@ -5,7 +5,6 @@ from typing import Any, cast
 from django.utils.functional import cached_property
 
 from django_durable.core import observed_calls
-from django_durable.core.record_names import TIMERS, WAITS
 from django_durable.core.run import Run
 from django_durable.declarations.registry import WorkflowDeclaration
 from django_durable.exceptions import ArgumentsChanged, Superseded
@@ -137,7 +136,7 @@ class DryContext(WorkflowContext):
             self.realignment.place(number, name, called)
         elif row is None and (following := self.realignment.find_next()) is not None:
             is_recorded = self.realignment.place(number, name, called)
-            if not (is_recorded or name in (*WAITS, *TIMERS)):  # A wait is recorded only when it is over.
+            if not is_recorded:
                 self._note_mismatch(following, called)
 
     def _note_mismatch(self, row: StoredCheckpoint, called: str) -> None:

@@ -36,7 +36,9 @@ def test_the_page_of_a_run_shows_the_line_and_asks_before_it_accepts(admin_clien
     assert "stopped_runs.py:" in text(admin_client.get(page(run)))
     button = shown(admin_client, run)["buttons"][0]
     assert (button.name, button.asks) == ("accept", True)
-    assert all(words in text(admin_client.get(button.address)) for words in ("'greet'", WARNING))
+    assert all(
+        words in text(admin_client.get(button.address)) for words in ("'greet'", "Changed: text", WARNING)
+    )
     admin_client.post(button.address, {"reason": "a typo"})
     drain()
     assert run.result() == "Helo"
@@ -55,7 +57,7 @@ def test_a_group_is_accepted_even_if_workers_try_its_runs_meanwhile(admin_client
     assert listed["cl"].result_count == 2
     assert "Accept arguments" in dict(listed["durable_commands"])
     question = admin_client.get(first.button[1])
-    assert all(words in text(question) for words in ("of 2 runs", "'greet'", WARNING))
+    assert all(words in text(question) for words in ("of 2 runs", "'greet'", "Changed: text", WARNING))
     control.set_delay(group, delay=0)
     drain()
     admin_client.post(question.context["address"])

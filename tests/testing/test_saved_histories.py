@@ -3,6 +3,7 @@
 import asyncio
 import json
 import tempfile
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
@@ -98,12 +99,18 @@ async def with_asyncio_tasks(customer):
     await arecv("answer", timeout=60)
 
 
+async def with_an_abandoned_wait(customer):
+    with suppress(TimeoutError):
+        await asyncio.wait_for(arecv("never"), 5)
+    await mail.acall(customer)
+
+
 @workflow(name="saved_child")
 def child(what):
     return mail(what)
 
 
-@pytest.mark.parametrize("function", [with_generated_values, with_asyncio_tasks])
+@pytest.mark.parametrize("function", [with_generated_values, with_asyncio_tasks, with_an_abandoned_wait])
 def test_a_test_always_saves_the_same_file(function, tmp_path, settings):
     first = save(execute(function, Customer.objects.create()), tmp_path / "first")
     settings.SECRET_KEY = "another key"
@@ -207,6 +214,17 @@ def test_the_history_of_a_waiting_run_is_joined_by_the_complete_one(tmp_path):
     send(run.id, None)
     drain()
     assert len(save(run, tmp_path)) == 2
+
+
+@pytest.mark.parametrize(
+    ("changed", "message"), [(lambda: recv("decision"), "'approved'"), (lambda: {}["id"], "raises KeyError")]
+)
+def test_the_history_of_a_waiting_run_protects_its_wait(tmp_path, changed, message):
+    run = execute(lambda: [mail(1), recv("approved")])
+    save(run, tmp_path)
+    deploy(lambda: [mail(1), changed()])
+    with pytest.raises(AssertionError, match=message):
+        assert_replays(run, tmp_path)
 
 
 def test_values_that_decide_the_calls_are_saved_as_they_are(tmp_path):

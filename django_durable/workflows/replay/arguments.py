@@ -8,6 +8,16 @@ from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
 from django_durable.declarations.registry import BY_POSITION, KEY, Call, FunctionDeclaration, StepDeclaration
+from django_durable.payloads.classes import is_dataclass
+
+
+def _freeze(default: Any) -> Any:
+    """Return what to compare for a default. A function may change a mutable one, such as a cache."""
+    kind: Any = type(default)
+    if kind in (list, dict, set):
+        return copy.copy(default)
+    is_mutable = kind.__hash__ is None or (is_dataclass(kind) and not kind.__dataclass_params__.frozen)
+    return None if is_mutable else default
 
 
 class Parameters:
@@ -23,8 +33,7 @@ class Parameters:
         self._other_args = by_kind.get(Parameter.VAR_POSITIONAL, "args")
         self._other_kwargs = by_kind.get(Parameter.VAR_KEYWORD)
         self.defaults = {
-            # A function may use its default as a cache.
-            each.name: copy.copy(each.default) if type(each.default) in (list, dict, set) else each.default
+            each.name: _freeze(each.default)
             for each in declared
             if each.default is not each.empty and each.name != KEY  # A step gets a generated key instead.
         }

@@ -255,7 +255,7 @@ def test_a_long_text_or_a_shared_list_is_not_copied_for_comparison(finish):
 
 def test_passing_the_same_arguments_differently_after_a_deploy_is_accepted(finish):
     run = begin(lambda: [mail(1), mail(what=2, urgent=True), mail(3), mail(4, False), mail(5)])
-    renamed = step(name=mail.name)(lambda subject, language="en": None)
+    renamed = step(name=mail.name)(lambda subject, urgent=False, language="en": None)
     assert not finish(run, lambda: [mail(what=1), mail(2, True), mail(3, urgent=False), mail(4), renamed(5)])
 
 

@@ -123,7 +123,7 @@ def test_a_run_stops_with_a_hint_if_new_code_drops_an_asyncio_task_that_has_reco
     run = deployed(lambda: only_these(one("a")), after)
     send(run, "wake", "a")
     drain()
-    with pytest.raises(CallLeftBehind, match="make the change with patch") as raised:
+    with pytest.raises(CallLeftBehind, match="or use patch") as raised:
         raise_mismatch(run)
     assert isinstance(raised.value, UnexpectedStep)
 

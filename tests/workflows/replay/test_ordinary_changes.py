@@ -145,6 +145,9 @@ CHANGES = {
         {"Order": "Purchase", "@workflow": "Order = Purchase\n\n@workflow"}
     ),
     "a renamed field with a property": Change(RENAMED_FIELD | {"\n    dry: bool = False": SETTER}),
+    "a renamed field beside a new one": Change(
+        RENAMED_FIELD | {"\n    dry: bool = False": '\n    note: str = ""' + SETTER}
+    ),
     "a renamed workflow with an alias": Change(
         {"@workflow\ndef fulfil": f'@workflow(aliases=["{MODULE}.fulfil"])\ndef process'}
     ),
@@ -166,6 +169,14 @@ CHANGES = {
     "a renamed class": Change({"Order": "Purchase"}, "Order.*importable under its old name"),
     "a renamed field": Change(
         RENAMED_FIELD | {"dry: bool": "dry_run: bool"}, "lost the field 'dry'.*property"
+    ),
+    "a renamed field with a copy under its old name": Change(
+        RENAMED_FIELD
+        | {
+            "dry: bool": "dry_run: bool",
+            "= 100": "= 100\n    def __post_init__(self): self.dry = self.dry_run",
+        },
+        "lost the field 'dry'",
     ),
     "a renamed workflow": Change({"def fulfil": "def process"}, "aliases="),
     "a required parameter of the workflow": Change({"fulfil(order)": "fulfil(order, region)"}, "'region'"),

@@ -91,6 +91,15 @@ def test_a_stopped_run_keeps_its_lock_and_continues_after_a_rollback(settings, e
     assert not list_stopped()
 
 
+def test_an_error_before_the_end_of_the_history_uses_no_attempt():
+    run = declare(lambda: do("enter"), max_attempts=5).enqueue()
+    drain()
+    declare(fail, max_attempts=5)
+    send(run.id, None)
+    drain()
+    assert (run.record.attempt, list_stopped()) == (0, [(("ledger", "stopped:ReplayFailed"), 1)])
+
+
 def test_cancelling_a_stopped_run_frees_its_lock(settings):
     settings.DURABLE = {"LIMITS": {"books": {"concurrency": 1}}}
     ledger = declare(lambda: do("enter"), limit_key="books")

@@ -1,6 +1,8 @@
 """A replay compares each parameter by its name and its whole value."""
 
+import json
 import os
+import re
 import sys
 from collections import OrderedDict, deque
 from dataclasses import dataclass, field, make_dataclass
@@ -30,6 +32,7 @@ from django_durable import (
     step,
 )
 from django_durable.exceptions import InvalidOption
+from django_durable.tasks import task
 from django_durable.testing import drain
 from tests.support.commands import command
 from tests.support.stopped_runs import deploy
@@ -58,6 +61,15 @@ class Holder:
     cache: dict = field(default_factory=dict, compare=False)
 
 
+@dataclass
+class Charged(Holder):
+    fee: Decimal = field(default_factory=Decimal)
+    token: object = field(default_factory=partial(os.urandom, 8))
+
+    def __init__(self, value, fee=Decimal(0)):
+        self.value, self.fee, self.token = value, fee, os.urandom(8)
+
+
 @step
 def mail(what, subject="Hello"):
     return what if isinstance(what, int) else None
@@ -73,6 +85,10 @@ def reserve():
     pass
 
 
+def job():
+    pass
+
+
 def begin(calls):
     run = deploy(lambda: [calls(), recv()]).enqueue()
     drain()
@@ -82,9 +98,7 @@ def begin(calls):
 def list_mismatches(before, after):
     run = begin(before)
     deploy(lambda: [after(), recv()])
-    return [
-        line.partition(" (")[0] + line.partition(")")[2] for line in control.replay(run).cause.splitlines()
-    ]
+    return re.sub(r" \(\S+:\d+\)", "", control.replay(run).cause).splitlines()
 
 
 def find_changed(pairs):
@@ -118,6 +132,7 @@ def test_a_change_anywhere_in_a_value_is_noticed(settings):
         "translation": [gettext_lazy("Yes"), gettext_lazy("No")],
         "field beside a client": [Holder([1, object()]), Holder([2, object()])],
         "new field with a value": [Holder(1), make_dataclass("Holder", ["value", ("fee", int, 0)])(1, 5)],
+        "new field with a factory": [Holder(1), Charged(1, Decimal(5))],
         "model": [Customer.objects.create(pk=10**6), Group.objects.create(pk=10**6)],
         "keys and values": [{"a": "b"}, {"b": "a"}],
         "separators": [["a,b"], ["a", "b"]],
@@ -137,6 +152,11 @@ def test_equal_values_never_differ():
         "cache": [Holder(1), Holder(1, {"hits": 2})],
         "renamed field": [Holder(1), make_dataclass("Holder", ["content"])(1)],
         "new field in a list": [[Holder(1)], [make_dataclass("Holder", ["value", ("fee", int, 0)])(1)]],
+        "new field with a factory": [Holder(1), Charged(1)],
+        "renamed field behind a new one": [
+            Holder(1),
+            make_dataclass("Holder", [("fee", int, 0), ("content", int, 0)])(0, 1),
+        ],
         "encrypting codec": [Secret(), Secret()],
     }
     assert find_changed(pairs) == []
@@ -152,12 +172,28 @@ def test_a_path_in_the_projects_folder_survives_a_release_in_another_folder(sett
     assert control.replay(run).fits
 
 
-def test_a_default_that_the_step_uses_as_a_cache_is_no_change():
+@pytest.mark.parametrize("create", [dict, OrderedDict, partial(Holder, 0)])
+def test_a_default_that_the_step_changes_is_no_change(create):
     @step
-    def look_up(key, cache={}):  # noqa: B006
-        cache[key] = True
+    def look_up(key, cache=create()):  # noqa: B008
+        (cache if isinstance(cache, dict) else vars(cache))["value"] = key
 
     assert control.replay(begin(lambda: [look_up(1), look_up(2)])).fits
+
+
+def test_the_result_of_a_task_is_compared_by_its_id(settings, monkeypatch):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    monkeypatch.setitem(globals(), "job", task(job))
+    assert control.replay(begin(lambda: mail(job.enqueue()))).fits
+
+
+def test_a_parameter_that_is_renamed_and_gets_another_default_is_a_change():
+    renamed = step(name="mail")(lambda what, title="Hi": None)
+    assert list_mismatches(lambda: mail(1), lambda: renamed(1)) == [
+        "the code calls 'mail' with other arguments: title"
+    ]
+    ignored = step(name="mail", ignore_changes=["title"])(lambda what, title="Hi": None)
+    assert list_mismatches(lambda: mail(1), lambda: ignored(1)) == []
 
 
 def test_each_changed_parameter_is_named():
@@ -185,6 +221,14 @@ def test_each_changed_parameter_is_named():
         (
             lambda: [mail(1, "Hi"), charge(12), sleep(0)],
             ["mail: subject", "reserve→charge", "charge: amount"],
+        ),
+        (
+            lambda: [mail(1), set_event("state", 1), reserve(), charge(12), sleep(0)],
+            ["reserve→set_event()", "charge: amount"],
+        ),
+        (
+            lambda: [mail(1), recv("new"), reserve(), charge(12)],
+            ["reserve→recv()", "the calls after that could not be compared"],
         ),
         (lambda: [charge(12)], ["mail→charge", "charge: amount", "-reserve", "-durable.sleep"]),
         (
@@ -314,3 +358,28 @@ def test_a_caught_error_does_not_multiply_the_work_for_later_arguments():
         return count_calls(partial(drain, replay=False))
 
     assert measure(None) < 1.2 * measure(-1)
+
+
+def test_the_stored_hashes_never_change(settings):
+    """Unfinished runs and saved histories have these hashes."""
+    settings.SECRET_KEY = "a fixed key"
+    values = [
+        None,
+        1.5,
+        "é" * 100,
+        b"a",
+        NOON,
+        NOON.date(),
+        Decimal("9.90"),
+        Path("a/b"),
+        Share(1, 2),
+        {2, 1},
+    ]
+    run = deploy(lambda: mail({"values": values, "holder": Holder(timedelta(1))})).using(id="fixed").enqueue()
+    drain()
+    assert json.loads(run.record.steps.get().digest) == {
+        "by": "08860165165e",
+        "passed": {"what": "282d7137"},
+        "defaults": {"subject": "e51affc2"},
+        "fields": {"Holder": ["value"]},
+    }
