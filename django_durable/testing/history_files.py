@@ -20,6 +20,7 @@ from django_durable.core.record_names import (
     build_record_name,
 )
 from django_durable.core.states import FINAL, Status
+from django_durable.declarations.registry import workflows
 from django_durable.inspection.export import run_document
 from django_durable.models import Undo, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
@@ -54,7 +55,8 @@ def export_family(run: WorkflowStatus) -> list[SavedRun]:
             *runs.filter(parent=member.pk).order_by("parent_step", "created_at", "pk"),
             *runs.filter(pk__in=[*stored.follow_ups, stored.follows]).order_by("created_at"),
         ]
-        family += [each for each in related if each not in family]
+        # A child may belong to another service.
+        family += [each for each in related if each not in family and workflows.knows(each.name)]
     return [*map(_reduce, family)]
 
 

@@ -3,6 +3,8 @@
 from datetime import timedelta
 
 import pytest
+from django.apps import apps
+from django.contrib.auth.management import create_permissions
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management.sql import emit_post_migrate_signal
 from django.db import connection, transaction
@@ -124,6 +126,8 @@ def test_migrate_creates_queues_in_a_secondary_database_but_flush_does_not(setti
 
 def test_migrate_leaves_a_read_only_replica_alone(settings):
     settings.DURABLE = {"DATABASE": "primary", "QUEUES": {"mail": {}}}
+    for app in apps.get_app_configs():  # Django would insert them for a model that another test has declared.
+        create_permissions(app, verbosity=0)
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SET TRANSACTION READ ONLY")
         emit_post_migrate_signal(verbosity=0, interactive=False, db="default", plan=[])

@@ -17,6 +17,7 @@ from django.utils import timezone
 from django_durable import (
     arecv,
     asleep,
+    enqueue_by_name,
     gather,
     now,
     random,
@@ -36,7 +37,7 @@ from tests.support.declarations import undeclare
 from tests.support.stopped_runs import deploy
 from tests.testapp.models import Customer
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 SAVING = {saved_histories.SWITCH: "1"}
 
@@ -190,6 +191,13 @@ def test_a_change_of_a_failure_handler_or_an_undo_fails_the_test(tmp_path):
     step(name="give_back")(lambda: None)
     with pytest.raises(AssertionError, match=r"(?s)the undo .*give_back.*handler: .*called 'pay'"):
         assert_replays(run, tmp_path)
+
+
+def test_a_child_of_another_service_is_left_out(tmp_path):
+    run = execute(lambda: enqueue_by_name("warehouse.pack", args=[1]).id)
+    (text,) = save(run, tmp_path).values()
+    assert len(json.loads(text)["runs"]) == 1
+    assert_replays(run, tmp_path)
 
 
 def test_code_that_cannot_read_an_old_result_fails_the_test(tmp_path):

@@ -102,7 +102,7 @@ class Command(DurableCommand):
         self.stdout.write(printable(f"  {', '.join(group.ids[:EXAMPLES])}{more}"), ending="\n\n")
 
     def find_mismatches(self, databases: list[QuerySet[WorkflowStatus]]) -> tuple[int, int, list[Mismatch]]:
-        """Replay runs against the current code, and count them and those that fail, beside the mismatches.
+        """Replay runs against the current code. Return (number of runs, number that fail, mismatches).
 
         `databases` contains one queryset of runs for each database. The largest mismatch comes first.
         """
@@ -118,11 +118,8 @@ class Command(DurableCommand):
                             group = groups.setdefault((row.name, cause), Mismatch(row.name, cause))
                             group.runs += 1
                             group.ids.append(row.id)
-        return (
-            progress.done,
-            failed,
-            sorted(groups.values(), key=lambda each: (-each.runs, each.name, each.cause)),
-        )
+        mismatches = sorted(groups.values(), key=lambda each: (-each.runs, each.name, each.cause))
+        return progress.done, failed, mismatches
 
 
 def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatus]:

@@ -42,7 +42,7 @@ from django_durable.runs.consequences import describe_consequences, needs_questi
 from django_durable.runs.reasons.causes import Reason, format_error_type
 from django_durable.runs.reasons.waiting import reasons_in_brief
 from django_durable.workflows.calls.base import find_database
-from django_durable.workflows.calls.commands import change_runs
+from django_durable.workflows.calls.commands import change_each
 from django_durable.workflows.calls.handle import get_addresses
 
 COLUMNS = ("workflow", "status", "queue", "age", "error", "id")
@@ -200,18 +200,15 @@ def _change_batch(
     verb: str, ids: list[str], using: str, options: dict[str, Any], chosen: SelectedRuns
 ) -> BatchResult:
     more = {name: options[name] for name in PARAMETERS.get(verb, ())}
-    if verb == "accept":
-        more["found"] = chosen.changed_calls
+    command = getattr(commands, verb)
+    if verb == "accept":  # It accepts exactly what it has listed, unlike the function in `control`.
+        command = partial(command, found=chosen.changed_calls)
     if len(options["ids"]) == 1:  # A user who names one run gets the full reason if it can't be changed.
-        act = (
-            partial(change_runs, verb, get_addresses(ids), commands.accept)
-            if verb == "accept"
-            else partial(getattr(control, verb), ids)
-        )
-        return BatchResult(act(**more), [])
+        if verb == "accept":
+            return BatchResult(change_each(get_addresses(ids), command), [])
+        return BatchResult(getattr(control, verb)(ids, **more), [])
     if verb in ("resume", "retry", "rewind", "fork"):
         more["intent"] = chosen.intent
-    command = getattr(commands, verb)
     return apply_to_batch(verb, lambda part: command(part, using=using, **more).changed, ids, using)
 
 

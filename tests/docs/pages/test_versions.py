@@ -5,6 +5,7 @@ from django.contrib.auth.models import User
 from django.core.management import CommandError, call_command
 
 from django_durable import Fail, continue_as_new, control, patch, recv, send, step, workflow, workflow_id
+from django_durable.payloads.serializer import json_serializer
 from django_durable.testing import crash_at, drain
 from tests.docs.blocks import blocks
 from tests.support.declarations import undeclare
@@ -110,6 +111,15 @@ def test_a_late_patch_serves_the_runs_from_before_and_after_the_deploy(page, old
 
     assert finish(old_run, newer_run, fulfil.enqueue(3)) == {"SUCCESS"}
     assert [call.args for call in page.fraud.check.call_args_list] == [(2,), (3,)]
+
+
+def test_a_property_keeps_the_stored_value_of_a_renamed_field(load_code):
+    (block,) = blocks("py", "docs/reference/values.md")
+    header = "# shop/values.py\nfrom dataclasses import dataclass\n"
+    old = load_code(f"{header}@dataclass\nclass Purge:\n    dry: bool = False")
+    stored = json_serializer.dumps(old.Purge(dry=True))
+    load_code(header + block)
+    assert json_serializer.loads(stored).dry_run is True
 
 
 def test_the_export_continues_with_the_page_at_which_it_has_crashed(page):

@@ -270,6 +270,14 @@ def test_the_check_fails_if_it_cannot_compare_until_the_arguments_are_accepted(s
     call_command("durable_replay", "--unfinished")
 
 
+def test_the_check_cannot_compare_a_forks_own_calls_under_another_key_either(settings):
+    fork = begin(lambda: [mail(1), mail(2)]).fork(from_step=2)
+    drain()
+    assert control.replay(fork).fits
+    settings.SECRET_KEY = "another key"
+    assert "could not be compared" in control.replay(fork).cause
+
+
 def test_one_command_accepts_all_that_the_check_lists_and_nothing_else():
     def calls(subject, amount, what=1):
         deploy(lambda: [mail(what, subject), recv(), charge(amount), recv()])
