@@ -66,6 +66,7 @@ class Operation(NamedTuple):
     only: Collection[str] | None = None  # the only options that it concerns
     sets: Collection[str] = ()  # the options that it exists to change
     has_begun: bool = False  # whether the run has started, and continues
+    keeps_place: bool = False  # whether it continues like a waiting run, without being queued again
     interrupts: bool = False  # whether an execution was cut off
     is_scheduled: bool = False
 
@@ -569,7 +570,7 @@ def rename(case):
     return run
 
 
-@operation(covers=["accept", "accept_arguments"], kinds=WORKFLOWS, has_begun=True)
+@operation(covers=["accept", "accept_arguments"], kinds=WORKFLOWS, has_begun=True, keeps_place=True)
 def accept_arguments(case):
     case.text = "Thank you"
     run = execute_until(case, die)

@@ -130,6 +130,9 @@ def it_starts_between_its_neighbours(case):
 
 @promise(limit_key="{place}")
 def a_hold_of_its_key_stops_it(case):
+    if case.operation.keeps_place:  # A hold stops only steps and queued runs.
+        it_shares_the_limit_of_its_key(case)
+        return
     Limit.objects.hold(PLACE, until=HOUR)
     case.wait(MINUTE)
     assert not case.starts
@@ -163,6 +166,12 @@ def a_full_partition_stops_it(case):
     queue = control.handle(case.run).record.queue
     Queue.objects.set(queue, partition_concurrency=1)
     rival = enqueue_rival(queue=queue, partition_key=PLACE, priority=100)
+    if case.operation.keeps_place:  # It is the one that fills the partition.
+        case.behaviour = partial(case.linger, DAY)
+        case.wait(MINUTE)
+        assert case.starts
+        assert rival.status == Status.ENQUEUED
+        return
     case.wait(MINUTE)
     assert not case.starts
     rival.cancel()
