@@ -2,12 +2,19 @@
 
 import json
 import logging
+import subprocess
+import sys
 import time
 
 import pytest
 
 from django_durable import step, workflow
 from django_durable.logs import JSONLines, TextLines
+
+
+def test_the_logging_setting_can_name_the_classes():
+    """Django configures logging before it loads the apps."""
+    subprocess.run([sys.executable, "-c", "from django_durable.logs import JSONLines"], check=True)
 
 
 def test_each_line_has_its_own_time():
