@@ -15,8 +15,8 @@ from django_durable.core.states import Status
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models import WorkflowStatus
-from django_durable.models.workflow import STOP_MARK
 from django_durable.runs.commands import postpone
+from django_durable.runs.stats import STOPPED
 from django_durable.signals import workflow_enqueued
 from django_durable.testing.draining import Drain, EndlessDrain
 from django_durable.workflows.runtime.hooks import Observer, observers
@@ -141,7 +141,5 @@ def _as_test_transaction() -> Iterator[None]:
 def _skip_delays(ids: set[str], using: str) -> int:
     """Remove the remaining delay of each delayed run in `ids`, and return how many runs were changed."""
     runs = WorkflowStatus.objects.using(using).filter(pk__in=ids, status=Status.DELAYED)
-    delayed = list(
-        runs.exclude(error__contains=STOP_MARK).values_list("id", flat=True)
-    )  # It would stop again.
+    delayed = list(runs.exclude(STOPPED).values_list("id", flat=True))  # A stopped run would stop again.
     return len(postpone(delayed, options=Options(delay=0), using=using).changed) if delayed else 0
