@@ -5,9 +5,10 @@ change, and returns their ids. Given a single run, it raises WorkflowNotFound or
 skipping it. Inside a workflow function, each command is a recorded step. A task can use all of these
 functions as a view does.
 
-Some runs start again only if you name them: an interrupted task with `at_most_once`, and a run that its
-deadline or expiry has cancelled. Ids and handles name a run, but the rows of `list_workflows()` don't. For
-interrupted tasks, the filter `was_interrupted=True` is enough.
+Some runs start again only if you name them: an interrupted task with `at_most_once`, a run that its deadline
+or expiry has cancelled, an ordered run that a later one has passed, and a child whose parent stays cancelled.
+Ids and handles name a run, but the rows of `list_workflows()` don't. For interrupted tasks, the filter
+`was_interrupted=True` is enough.
 
 The async variants have names that begin with `a`, such as `acancel()`.
 """
@@ -54,8 +55,8 @@ from django_durable.workflows.runtime.twins import twin
 Runs = AnyRun | Iterable[AnyRun]
 
 
-def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
-    """Cancel unfinished or quarantined runs. With `cascade`, also cancel the runs that they started.
+def cancel(ids: Runs, *, reason: str = "", cascade: bool = True) -> list[str]:
+    """Cancel unfinished or quarantined runs, and their descendants unless you pass `cascade=False`.
 
     If a workflow cancels its own run, the other runs are cancelled first, and this call doesn't return.
 
@@ -73,7 +74,8 @@ def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
 def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
     """Resume cancelled, quarantined or queued runs, and move them to `queue` if it is given.
 
-    A run that is queued already only goes to the end of the queue. A delayed run keeps its start time.
+    A run that is queued already only goes to the end of the queue. A delayed run keeps its start time. The
+    descendants that were cancelled with a run are resumed too, in their own queues.
     """
     return _restart("resume", ids, commands.resume, queue=queue)
 

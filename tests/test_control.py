@@ -218,14 +218,14 @@ def family():
     return top
 
 
-def test_a_cancel_includes_the_children_only_with_cascade(drain, family):
+def test_a_cancel_includes_the_children_unless_cascade_is_off(drain, family):
     lone, whole = family.enqueue(), family.enqueue()
     drain()
-    lone.cancel()
+    lone.cancel(cascade=False)
     assert control.counts(status=Status.WAITING) == {Status.WAITING: 5}
-    assert len(control.cancel([whole.id], cascade=True)) == 3
+    assert len(control.cancel([whole.id])) == 3
     assert control.counts() == {Status.WAITING: 2, Status.CANCELLED: 4}
-    control.cancel([lone.id + "-1"], cascade=True)
+    control.cancel([lone.id + "-1"])
     assert control.counts() == {Status.CANCELLED: 6}
 
 

@@ -23,8 +23,10 @@ ABOUT_HEADER = "durable.about"  # the keys of the rows that the run is about
 KEEP_HEADER = "keep"  # the seconds for which the run is kept after a success
 TASK_HEADER = "task"  # a task's backend and `run_after`
 CALL_HEADER = "unique_call"  # the hash of a task's arguments, if equal calls are deduplicated
-DEADLINE_HEADER = "deadline"  # the deadline that the caller, or that of a parent, has asked for
+DEADLINE_HEADER = "deadline"  # the deadline that the caller has asked for, which a timeout may bring forward
 TEMPLATES_HEADER = "templates"  # the options from which keys were derived, such as "user:{user_id}"
+SCHEDULE_TEMPLATES_HEADER = "schedule_templates"  # those that `using()` has given the schedule of a task
+FROM_SQL_HEADER = "from_sql"  # marks a run of the SQL function durable_enqueue, which can't read decorators
 SHARED_HEADER = "shared"  # marks a run that has absorbed a duplicate call about other rows
 OCCURRENCE_HEADER = "occurrence"  # the time for which a schedule has started the run
 BACKFILL_HEADER = "is_backfill"  # marks a run that a migration has started
@@ -67,6 +69,8 @@ LOCK_WAIT_HEADER = "lock_wait"
 RETRY_HEADER = "retry_state"  # written when an async workflow fails: its `RetryState`
 # Written when a workflow fails: the successful calls that its retry must not repeat. A rewind removes it.
 FINISHED_HEADER = "finished_calls"
+# Written with it: the names of its cleanup steps, which an operator's retry may discard; see `runs.cleanups`
+CLEANUPS_HEADER = "cleanups"
 # Written by `workflows.steps.changed_arguments`: the call that was refused. A rewind removes it.
 CHANGED_ARGUMENT_HEADER = "changed_argument"
 
@@ -134,11 +138,6 @@ class Headers(Mapping[str, Any]):
     def takes_turns(self) -> bool:
         """Whether the run is in a line of runs that execute one at a time."""
         return TURN_HEADER in self
-
-    @property
-    def deadline(self) -> datetime | None:
-        """The deadline that the run's caller has asked for, which a timeout may have brought forward."""
-        return self._get_time(DEADLINE_HEADER)
 
     @property
     def occurrence(self) -> datetime | None:

@@ -173,8 +173,7 @@ class Options:
     about: Any = _option(None, Storage.DERIVED, PER_CALL | CreatedVia.TASK)
 
     # The remaining fields aren't options. They are worked out during the enqueue.
-    inherits_deadline: bool = True  # Passing timeout=None turns this off.
-    parent_deadline: datetime | None = None  # Unlike `deadline`, this may come from a timeout.
+    times_out_with_parent: bool = True  # Passing timeout=None turns this off.
     templates: Mapping[str, Any] | None = None  # the options from which the keys were derived
     unique_call: UniqueCall | None = None
 
@@ -220,7 +219,7 @@ class Options:
             if name not in NAMES:
                 raise InvalidOption(f"unknown option {name!r}{suggestion(name, NAMES)}")
         if "timeout" in given:
-            given["inherits_deadline"] = given["timeout"] is not None
+            given["times_out_with_parent"] = given["timeout"] is not None
         given.update(derived or ())
         options = object.__new__(type(self))  # replace() would validate the other options again.
         for name in self.__dataclass_fields__:

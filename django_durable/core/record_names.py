@@ -53,3 +53,8 @@ TASK_STEP = 1
 def build_record_name(call: str) -> str:
     """Return the name under which a built-in call, such as `cancel` or `now`, is recorded as a step."""
     return f"durable.{call}"
+
+
+# The built-in calls with an effect outside their run, which could reverse an earlier step.
+COMMANDS = ("cancel", "resume", "delete", "pause", "unpause", "pause_workflows", "unpause_workflows")
+EFFECTS = [*ENQUEUES, ENQUEUE_TASK, SEND, *map(build_record_name, COMMANDS)]

@@ -54,6 +54,7 @@ class Run(NamedTuple):
     was_interrupted: bool = False  # whether an execution of the run has ever been cut off
     rules: int = formats.current()  # the format of the release whose rules it has
     stopped_by: str | None = None  # its stored error, if it has been waiting for other code
+    has_stopping_duplicate: bool = False  # whether the code of a cancelled duplicate is still executing
     was_woken: bool = False  # whether this claim has ended a wait
 
     @classmethod
@@ -87,10 +88,6 @@ class Run(NamedTuple):
     @property
     def started_at(self) -> datetime:
         return from_microseconds(self.started_us)
-
-    @property
-    def deadline(self) -> datetime | None:
-        return None if self.deadline_us is None else from_microseconds(self.deadline_us)
 
 
 HEADERS_COLUMN = Run._fields.index("headers")

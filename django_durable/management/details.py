@@ -34,6 +34,7 @@ from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads.errors import Failure, restore, root_cause, summary
 from django_durable.payloads.redaction import redacted_failure
+from django_durable.runs.cleanups import explain_cleanups
 from django_durable.runs.commands import list_follow_ups
 from django_durable.runs.headers import read_keep, read_row_keys
 from django_durable.runs.reasons.causes import (
@@ -101,6 +102,8 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
         if entry.get("event") in WARNINGS:
             yield printable(f"{describe_event(entry)}.")
     yield from _format_reasons(reasons)
+    if text := explain_cleanups(run, timeline.using):
+        yield printable(text)
     if (percent := read_percent(run)) is not None:
         yield f"progress: {percent} %"
     if follows := Headers(run.headers).follows:

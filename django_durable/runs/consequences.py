@@ -10,6 +10,7 @@ from django_durable.core.headers import HANDLER_HEADER
 from django_durable.core.states import FINAL, Status
 from django_durable.declarations.registry import workflows
 from django_durable.models.workflow import UNDO_WORKFLOW, WorkflowStatus
+from django_durable.runs.cleanups import format_names
 from django_durable.runs.refusals import CONTINUING, RunFacts
 from django_durable.runs.tasks import is_adapter_task
 
@@ -17,6 +18,9 @@ from django_durable.runs.tasks import is_adapter_task
 class Consequence(StrEnum):
     DESCENDANT_CANCELLED = "descendant_cancelled"
     DESCENDANT_RETRIED = "descendant_retried"
+    DESCENDANT_RESUMED = "descendant_resumed"
+    DESCENDANT_NOT_RESUMED = "descendant_not_resumed"
+    CLEANUP_DISCARDED = "cleanup_discarded"
     UNDONE = "undone"
     HANDLER_STARTS = "handler_starts"
     FOLLOW_UP_STOPS = "follow_up_stops"
@@ -30,7 +34,14 @@ class Consequence(StrEnum):
 
 
 # A button may act without a question if it has only these consequences.
-ORDINARY = frozenset({Consequence.DESCENDANT_RETRIED, Consequence.MAY_FINISH, Consequence.TASK_RESTARTS})
+ORDINARY = frozenset(
+    {
+        Consequence.DESCENDANT_RETRIED,
+        Consequence.DESCENDANT_RESUMED,
+        Consequence.MAY_FINISH,
+        Consequence.TASK_RESTARTS,
+    }
+)
 
 TEXTS = {
     Consequence.DESCENDANT_CANCELLED: ngettext_lazy(
@@ -41,6 +52,25 @@ TEXTS = {
     Consequence.DESCENDANT_RETRIED: ngettext_lazy(
         "%(count)s failed descendant is retried too, if its parent has failed because of it.",
         "%(count)s failed descendants are retried too, if their parents have failed because of them.",
+        "number",
+    ),
+    Consequence.DESCENDANT_RESUMED: ngettext_lazy(
+        "%(count)s cancelled descendant is resumed too.",
+        "%(count)s cancelled descendants are resumed too.",
+        "number",
+    ),
+    Consequence.DESCENDANT_NOT_RESUMED: ngettext_lazy(
+        "%(count)s cancelled descendant cannot be resumed, for example because it was undone. Its "
+        "work stays unfinished, and a run that waits for it fails.",
+        "%(count)s cancelled descendants cannot be resumed, for example because they were undone. "
+        "Their work stays unfinished, and a run that waits for them fails.",
+        "number",
+    ),
+    Consequence.CLEANUP_DISCARDED: ngettext_lazy(
+        "%(count)s run has executed these steps after its failure: %(steps)s. If they have reversed an "
+        "earlier step, rewind the run to that step instead, because a retry doesn't repeat it.",
+        "%(count)s runs have executed these steps after their failures: %(steps)s. If they have reversed an "
+        "earlier step, rewind the runs to that step instead, because a retry doesn't repeat it.",
         "number",
     ),
     Consequence.UNDONE: ngettext_lazy(
@@ -141,7 +171,10 @@ def needs_question(consequences: Iterable[Consequence]) -> bool:
     return not ORDINARY.issuperset(consequences)
 
 
-def describe_consequences(counts: Mapping[Consequence, int]) -> list[str]:
+def describe_consequences(counts: Mapping[Consequence, int], cleanups: Iterable[str]) -> list[str]:
     """Return a sentence or two for each consequence, given the number of runs that have it."""
     found = ((text, counts[each]) for each, text in TEXTS.items() if each in counts)
-    return [text % {"number": count, "count": f"{count:,}"} for text, count in found]
+    return [
+        text % {"number": count, "count": f"{count:,}", "steps": format_names(cleanups)}
+        for text, count in found
+    ]

@@ -63,30 +63,30 @@ def cancel_runs(
     seen: set[str] = set()
     # A run may start a child until it is cancelled, so look again afterwards.
     while found := dict(runs.values_list("pk", MUST_FINISH)):
-        needed = [run for run, must_finish in found.items() if must_finish]
-        ids = found.keys() - seen - set(needed)
-        if ids and needed:
-            ids -= commands.find_descendants(needed, using)
-        if ids and caller is not None:
-            ids -= _find_relatives(caller, ids, using)
+        needed = {run for run, must_finish in found.items() if must_finish}
+        ids = found.keys() - seen - needed
+        if ids and (needed or caller is not None):
+            ids -= _find_relatives(ids, needed, caller, using)
         if ids and spare is not None:
             ids -= spare(ids, using)
         if not ids:
             return
         seen |= ids
-        commands.cancel(sorted(ids), reason=reason, using=using)
+        # Children are about the rows of their parents too, so this has chosen among them already.
+        commands.cancel(sorted(ids), reason=reason, cascade=False, using=using)
 
 
-def _find_relatives(caller: str, ids: set[str], using: str) -> set[str]:
-    """Return the subset of `ids` whose runs are in the same parent-child tree as the run `caller`."""
+def _find_relatives(ids: set[str], ancestors: set[str], caller: str | None, using: str) -> set[str]:
+    """Return the subset of `ids` that descend from one of `ancestors`, or are in the tree of `caller`."""
     parents: dict[str, str] = {}
     children = WorkflowStatus.objects.using(using).exclude(parent_id=None).values_list("pk", "parent_id")
-    generation = {caller, *ids}
+    generation = ids if caller is None else {caller, *ids}
     while found := dict(children.filter(pk__in=generation)):
         parents |= found
         generation = set(found.values()) - parents.keys()
-    lineage = _get_lineage(caller, parents)
-    return {run for run in ids if lineage & _get_lineage(run, parents)}
+    if caller is not None:
+        ancestors = ancestors | _get_lineage(caller, parents)
+    return {run for run in ids if ancestors & _get_lineage(run, parents)}
 
 
 def _get_lineage(run: str, parents: Mapping[str, str]) -> set[str]:

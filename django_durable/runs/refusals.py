@@ -32,9 +32,15 @@ class Intent(NamedTuple):
     chosen_at: datetime | None = None
     queue: str | None = None  # the queue to which a resume moves them
     with_changes: Collection[str] = ()  # the runs in which a dry run has found changed arguments
+    with_parent: bool = False  # whether they are descendants of the chosen runs
+
+    @property
+    def by_filter(self) -> bool:
+        return not (self.by_id or self.with_parent)
 
 
 BY_ID = Intent(by_id=True)
+WITH_PARENT = Intent(with_parent=True)
 
 
 class RunFacts(NamedTuple):
@@ -65,6 +71,9 @@ class RunFacts(NamedTuple):
     deduplication_id: str | None
     call_hash: str | None
     duplicate: str | None  # the unfinished run that has this id or hash, which may be the run itself
+    # These two are loaded only for runs that a filter has chosen.
+    is_passed: bool  # whether a later run of its ordered key has succeeded or is unfinished
+    is_cancelled_with_parent: bool  # and the parent still is
     # The remaining fields are loaded only for forking a run, rewinding it or starting it again.
     undo_id: str | None
     first_step_with_undo: int | None
@@ -104,6 +113,8 @@ class RefusalCause(StrEnum):
     INTERRUPTED = "interrupted"
     LATE = "late"
     OVERDUE = "overdue"
+    PASSED = "passed"
+    WITH_PARENT = "with_parent"
     DUPLICATE = "duplicate"
     LEAVES_DUPLICATES = "leaves_duplicates"
 
@@ -187,6 +198,16 @@ WORDINGS = {
         gettext_noop("past a deadline or an expiry"),
         gettext_noop("its deadline or expiry has passed. If the work is still wanted, enqueue a new run"),
     ),
+    RefusalCause.PASSED: Wording(
+        gettext_noop("passed by a later run of their ordered key, to be named by id"),
+        gettext_noop(
+            "a later run of its ordered key has passed it. To execute it after that one, name it by its id"
+        ),
+    ),
+    RefusalCause.WITH_PARENT: Wording(
+        gettext_noop("cancelled with their parent, to be resumed with it or named by id"),
+        gettext_noop("it was cancelled with its parent. Resume that run, or name this one by its id"),
+    ),
     RefusalCause.DUPLICATE: Wording(
         gettext_noop("with an unfinished duplicate"),
         gettext_noop("the unfinished run %(duplicate)s has its deduplication id. Wait for it, or cancel it"),
@@ -233,6 +254,8 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1, intent: Intent = 
         RefusalCause.ENDED_AGAIN: restarts and _has_ended_since(run, intent.chosen_at),
         RefusalCause.OVERDUE: repeats and run.is_overdue,
         RefusalCause.LATE: repeats and run.was_late and not intent.by_id,
+        RefusalCause.PASSED: restarts and run.is_passed,
+        RefusalCause.WITH_PARENT: restarts and run.is_cancelled_with_parent,
         RefusalCause.INTERRUPTED: repeats
         and run.is_interrupted
         and not (intent.by_id or intent.as_interrupted),
@@ -260,15 +283,15 @@ def _get_own_queue(run: RunFacts) -> str | None:
 
 
 def read_facts(
-    ids: Sequence[str], using: str, *, starts_over: bool = False, queue: str | None = None
+    ids: Sequence[str], using: str, *, starts_over: bool = False, intent: Intent = BY_ID
 ) -> Iterator[RunFacts]:
     """For each of these runs that exists, yield the facts that decide which commands it allows.
 
     With `starts_over=True`, also load the fields that are needed to fork, rewind or restart a run.
     """
     if storable := list(filter(statements.is_storable, ids)):
-        params = {"starts_over": starts_over, "selection": SELECTION, "queue": queue}
-        params["interruptions"] = statements.text_array(INTERRUPTIONS)
+        params = {"starts_over": starts_over, "selection": SELECTION, "queue": intent.queue}
+        params |= {"by_filter": intent.by_filter, "interruptions": statements.text_array(INTERRUPTIONS)}
         rows = statements.fetch("select_run_facts", {"ids": statements.text_array(storable), **params}, using)
         yield from map(RunFacts._make, rows)
 
@@ -280,7 +303,7 @@ def find_refusals(
 
     Of several runs that are duplicates of each other, only the first is allowed to start again.
     """
-    facts = read_facts(ids, using, starts_over=verb in STARTING_OVER, queue=intent.queue)
+    facts = read_facts(ids, using, starts_over=verb in STARTING_OVER, intent=intent)
     runs = {run.id: run for run in facts}
     found: dict[str, Refusal | None] = {}
     holders: dict[tuple[str, str | None], str] = {}

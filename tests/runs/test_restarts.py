@@ -157,13 +157,12 @@ class TestDeadlines:
     @pytest.mark.parametrize(
         ("of_parent", "of_child", "placed"),
         [
-            ({"deadline": 1}, {}, []),
+            ({"deadline": 1}, {}, [1]),
             ({"timeout": 60}, {"deadline": 1}, []),
             ({"timeout": 60}, {}, [1]),
-            ({"deadline": 1}, {"timeout": None}, [1]),
         ],
     )
-    def test_a_child_keeps_a_deadline_but_not_its_parents_timeout(self, bids, of_parent, of_child, placed):
+    def test_a_child_keeps_its_own_deadline_but_none_of_its_parent(self, bids, of_parent, of_child, placed):
         def configure(job, options):
             return job.using(**options | ({"deadline": deadline} if "deadline" in options else {}))
 

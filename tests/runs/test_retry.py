@@ -12,6 +12,7 @@ from django_durable import (
     agather,
     control,
     gather,
+    now,
     recv,
     send,
     set_event,
@@ -22,6 +23,7 @@ from django_durable import (
 )
 from django_durable.exceptions import ChildCancelled, WorkflowFailed
 from django_durable.models import Message, StepOutput, StreamEntry, WorkflowStatus
+from django_durable.testing import shift
 from tests.factories import StepFactory, WorkflowFactory
 from tests.support.worker_jobs import claim_ready, end_delays, execute_claimed
 
@@ -89,6 +91,7 @@ def names(run):
     return list(StepOutput.objects.filter(workflow_id=run.id, step__gt=0).values_list("name", flat=True))
 
 
+@pytest.mark.parametrize("again", ["by order"], indirect=True)
 def test_a_retry_drops_the_failed_step_and_the_cleanup_steps_after_it(again, shop):
     reserve, charge, refund, ship = map(shop, ("reserve", "charge", "refund", "ship"))
 
@@ -109,14 +112,14 @@ def test_a_retry_drops_the_failed_step_and_the_cleanup_steps_after_it(again, sho
 
 @pytest.mark.parametrize("how", ["from", "within", "group"])
 def test_a_retry_repeats_a_failed_step_whose_error_the_workflow_wrapped(again, shop, how):
-    charge, ring, ship = map(shop, ("charge", "ring", "ship"))
+    charge, ship = map(shop, ("charge", "ship"))
 
     @workflow
     def body():
         try:
             charge()
         except Unpaid as error:
-            ring()
+            now()
             if how == "from":
                 raise RuntimeError("no order") from error
             if how == "group":
@@ -126,7 +129,7 @@ def test_a_retry_repeats_a_failed_step_whose_error_the_workflow_wrapped(again, s
 
     shop.broken = {"charge"}
     assert again(body, shop).result() == "ship"
-    assert shop.calls == {"charge": 2, "ring": 1, "ship": 1}
+    assert shop.calls == {"charge": 2, "ship": 1}
 
 
 def test_a_retry_keeps_a_handled_failure_and_its_fallback_step(again, shop):
@@ -330,17 +333,18 @@ def test_a_retry_does_not_retry_an_awaited_run_that_is_not_a_child(drain, shop, 
     assert (run.status, other.status, shop.calls["fire"]) == (Status.ERROR, Status.ERROR, 1)
 
 
-def test_a_retried_child_inherits_the_deadline_of_its_parent_again(drain, shop, child):
-    @workflow(timeout=3600, max_attempts=2)
+def test_a_retried_child_times_out_with_its_parent(drain, shop, child):
+    @workflow(timeout=3600, max_attempts=2, backoff=lambda attempt, error: 7200)
     def parent():
         return child.using(timeout=60)()
 
     shop.broken = {"fire"}
     run = parent.enqueue()
     drain()
+    shift(3601)
+    drain()
     own = WorkflowStatus.objects.get(parent=run.id)
-    assert own.deadline == run.record.deadline
-    assert own.timeout == timedelta(minutes=1)
+    assert (own.status, own.timeout) == (Status.CANCELLED, timedelta(minutes=1))
 
 
 def test_a_retry_reverts_the_messages_events_and_stream_writes_of_dropped_steps(again, shop):

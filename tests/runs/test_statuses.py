@@ -9,7 +9,7 @@ from django_durable.core.run import Fence
 from django_durable.core.states import ACTIVE, FINAL, PARKED, TRANSITIONS, sources
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.runs import commands
+from django_durable.runs import cleanups
 from tests.factories import StepFactory, WorkflowFactory
 from tests.support.worker_jobs import free_slot
 
@@ -134,7 +134,7 @@ def test_an_id_given_twice_to_resume_is_queued_at_its_first_position():
 
 
 def test_a_bulk_rewind_deletes_steps_in_batches(monkeypatch):
-    monkeypatch.setattr(commands, "RUNS_PER_STATEMENT", 2)
+    monkeypatch.setattr(cleanups, "RUNS_PER_STATEMENT", 2)
     runs = [one(Status.ERROR).id for _ in range(5)]
     for run in runs:
         for number in (1, 2):

@@ -59,6 +59,7 @@ def test_a_copy_of_a_scheduled_run_gets_the_keys_of_its_own_arguments(
         schedules.set("bill", bill, every=60, args=[7])
     original = schedules.run_now("bill")
     drain()
+    Schedule.objects.all().delete()
     admin_client.post(
         f"/admin/durable/workflowstatus/{quote(original.id)}/again/", {"arguments": '{"args": [8]}'}
     )

@@ -1,6 +1,7 @@
 """List, inspect, change, export and import runs."""
 
 import json
+from argparse import BooleanOptionalAction
 from collections import Counter
 from collections.abc import Sequence
 from functools import partial
@@ -90,7 +91,12 @@ class Command(DurableCommand):
             add_noinput_option(verb)
         cancel, fork = verbs.choices["cancel"], verbs.choices["fork"]
         cancel.add_argument("--reason", default="", metavar="TEXT", help="reason to store with each run")
-        cancel.add_argument("--cascade", action="store_true", help="also cancel the runs that they started")
+        cancel.add_argument(
+            "--cascade",
+            action=BooleanOptionalAction,
+            default=True,
+            help="cancel their descendants too (the default)",
+        )
         fork.add_argument(
             "--from-step", type=int, default=1, metavar="N", help="first step to run again (default: 1)"
         )
@@ -157,7 +163,7 @@ class Command(DurableCommand):
             self.stderr.write(hint, self.style.WARNING)
         if verb in ("resume", "retry") and chosen.refused.keys() & {Status.DELAYED, Status.WAITING}:
             self.stderr.write(SEE_ADMIN, self.style.WARNING)
-        consequences = describe_consequences(chosen.consequences) + _describe_changes(chosen)
+        consequences = describe_consequences(chosen.consequences, chosen.cleanups) + _describe_changes(chosen)
         if options["dry_run"]:
             self.stdout.write("\n".join([f"{count:,} would be {done}", *consequences]))
             if skipped := _describe_skipped(chosen, "would be skipped"):

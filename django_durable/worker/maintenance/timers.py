@@ -6,18 +6,25 @@ skip dead index entries. See `TimerCursors`.
 
 import logging
 from collections import Counter
+from functools import partial
 from typing import NamedTuple
+
+from django.db.models import F, QuerySet
 
 from django_durable.core.states import Status
 from django_durable.database import statements
 from django_durable.database.notifications import READY, RUNS, notify_workers
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.models.transitions import announce, skipping_refused_runs
+from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.errors import describe
+from django_durable.runs.commands import cancel_descendants
+from django_durable.runs.descendants import find_descendants
 from django_durable.runs.tasks import send_finished
 from django_durable.runs.waits import wake_waiters
 
 BATCH = 500
+PARENT_TIMED_OUT = "its parent has timed out"
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -27,10 +34,11 @@ class OverdueRuns(NamedTuple):
 
     timed_out: tuple[str, ...]
     expired: tuple[str, ...]
+    cascaded: int = 0  # how many timeouts have reached all their descendants
 
     @property
     def total(self) -> int:
-        return len(self.timed_out) + len(self.expired)
+        return len(self.timed_out) + len(self.expired) + self.cascaded
 
 
 def cancel_overdue(
@@ -46,7 +54,24 @@ def cancel_overdue(
         extra = {"event": "timed_out", "workflow_id": run_id, "workflow": name}
         logger.warning("%s %s was cancelled because it passed its deadline", name, run_id, extra=extra)
     expired = _cancel("expire", "update_expired", "expired", using, batch, expiry_lookback)
-    return OverdueRuns(tuple(timed_out), tuple(expired))
+    cascaded = skipping_refused_runs(partial(_cascade_timeouts, using, batch, deadline_lookback), using)
+    return OverdueRuns(tuple(timed_out), tuple(expired), cascaded)
+
+
+def _cascade_timeouts(using: str, batch: int, lookback: float | None, refused: list[str]) -> int:
+    """Cancel the descendants of runs that have timed out in any process. Return how many have none left."""
+
+    def lock_if_free(ids: list[str]) -> list[str]:
+        wanted = {"ids": statements.text_array(set(ids).difference(refused))}
+        return [each for (each,) in statements.fetch("lock_free_runs", wanted, using)]
+
+    rows = statements.fetch("lock_new_timeouts", {"batch": batch, "lookback": lookback}, using)
+    parents = [each for (each,) in rows]
+    found = find_descendants("time_out", parents, using, lock_if_free)
+    cancel_descendants(found, PARENT_TIMED_OUT, using)
+    unfinished = {each.root for each in found.left}
+    runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using)
+    return runs.filter(pk__in=set(parents) - unfinished).update(cancelled_at=F("deadline"))
 
 
 def _cancel(

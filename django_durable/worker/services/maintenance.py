@@ -179,9 +179,9 @@ class MaintenanceTimer(Service):
         deadline = self._cursors.get_lookback("deadline")
         expiry = self._cursors.get_lookback("expiry")
         ended = cancel_overdue(self.using, deadline_lookback=deadline, expiry_lookback=expiry)
-        if ended.timed_out:
+        if ended.timed_out or ended.cascaded:
             self.on_work()  # These runs no longer count toward limits.
-        if ended.total:
+        if ended.timed_out or ended.expired:
             facts = {"timed_out": len(ended.timed_out), "expired": len(ended.expired)}
             report(Span("deadlines", facts))
         return ended.total

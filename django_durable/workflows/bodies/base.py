@@ -13,6 +13,7 @@ from contextvars import Token
 from functools import partial
 from typing import Any
 
+from django_durable.core.headers import FROM_SQL_HEADER
 from django_durable.core.run import Completed, Wait
 from django_durable.database.schemas import check_schema, load_tenant, run_tenant
 from django_durable.declarations.registry import Call, WorkflowDeclaration
@@ -23,6 +24,7 @@ from django_durable.payloads.lazy_instances import Reference, Seal, loader_here,
 from django_durable.payloads.masks import MaskedErrors, masked_errors
 from django_durable.payloads.model_references import collect_references
 from django_durable.payloads.model_rows import is_in_run
+from django_durable.runs.arguments import check_declared_keys
 from django_durable.runs.caller_context import read_tenant_schema, restored
 from django_durable.runs.checkpoints import FailureOrigin, RetryState
 from django_durable.workflows.calls.handle import pass_followed_run
@@ -92,7 +94,7 @@ class Body:
         with self, restored(run.headers, run.id, await self._load_tenant()):
             is_plain = serializer.is_plain_text(run.input, run.serialization)
             decode = partial(self._decode, fetches_rows=True)  # Instances can't load lazily on a loop.
-            may_query = not is_plain or run_tenant.get() is not None
+            may_query = not is_plain or run_tenant.get() is not None or FROM_SQL_HEADER in run.headers
             args, kwargs = await threads.in_thread(decode) if may_query else decode()
             context.threads.add(threading.get_ident())
             threads.track_temporary_loop()
@@ -233,6 +235,8 @@ class Body:
                 args, kwargs = pass_followed_run((args, kwargs), follows, context.using)
             if context.rules.valid_start:
                 self._check_call(args, kwargs)
+            if FROM_SQL_HEADER in run.headers:
+                check_declared_keys(run, self.declaration, (args, kwargs), context.using)
         except BaseException as error:
             self.argument_error = error
             raise

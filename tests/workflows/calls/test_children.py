@@ -1,7 +1,7 @@
 """Starting child workflows and waiting for their results."""
 
 import asyncio
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 
 import pytest
 from django.db import InterfaceError, OperationalError
@@ -11,7 +11,6 @@ from django_durable import (
     aget_event,
     control,
     gather,
-    now,
     recv,
     retrieve,
     send,
@@ -196,40 +195,6 @@ def test_enqueueing_a_child_with_an_existing_id_returns_that_run_unless_the_work
     assert run.result() == ("taken", "ConflictingWorkflow")
 
 
-def test_a_child_inherits_its_parents_deadline_unless_it_overrides_it(drain, obeys):
-    deadline = datetime.now(UTC) + timedelta(hours=3)
-
-    @workflow(name="parent")
-    def parent():
-        obeys.enqueue()
-        obeys.using(timeout=None).enqueue()
-        obeys.using(deadline=deadline - timedelta(hours=1)).enqueue()
-
-    run = parent.using(deadline=deadline).enqueue()
-    drain()
-    found = WorkflowStatus.objects.filter(parent_id=run.id).order_by("parent_step")
-    assert [child.deadline for child in found] == [deadline, None, deadline - timedelta(hours=1)]
-
-
-@pytest.mark.parametrize("start", ["delay", "run_at"])
-def test_a_child_that_is_due_after_its_parents_timeout_outlasts_it(drain, obeys, start):
-    def start_in(**length):
-        wait = timedelta(**length)
-        return obeys.using(**{start: wait if start == "delay" else now() + wait})
-
-    @workflow(name="parent", timeout=3600)
-    def parent():
-        start_in(minutes=5).enqueue()
-        start_in(days=7).enqueue()
-        start_in(days=7).enqueue_many([((), {})])
-
-    run = parent.enqueue()
-    drain()
-    soon, *later = WorkflowStatus.objects.filter(parent_id=run.id).order_by("parent_step")
-    assert soon.deadline is not None
-    assert [(child.status, child.deadline) for child in later] == [(Status.DELAYED, None)] * 2
-
-
 def test_a_child_that_outlasts_its_parents_timeout_can_be_resumed_and_forked(drain):
     @workflow(name="child")
     def child():
@@ -247,18 +212,6 @@ def test_a_child_that_outlasts_its_parents_timeout_can_be_resumed_and_forked(dra
     late.resume()
     advance(timedelta(days=2))
     assert (late.status, copy.status) == (Status.SUCCEEDED, Status.SUCCEEDED)
-
-
-def test_a_child_that_is_due_after_the_deadline_that_a_caller_has_set_inherits_it(drain, obeys):
-    deadline = datetime.now(UTC) + timedelta(hours=3)
-
-    @workflow(name="parent", timeout=3600)
-    def parent():
-        obeys.using(delay=timedelta(days=7)).enqueue()
-
-    run = parent.using(deadline=deadline).enqueue()
-    drain()
-    assert WorkflowStatus.objects.get(parent_id=run.id).deadline == deadline
 
 
 def test_gather_gives_results_in_order_and_survives_replays(drain, obeys):

@@ -39,16 +39,12 @@ def order(compensates):
 
 
 @pytest.mark.parametrize("compensates", [True, False])
-@pytest.mark.parametrize("by_hand", [True, False])
-def test_a_retry_logs_a_warning_naming_the_successful_steps_whose_results_it_discards(
-    caplog, by_hand, compensates
-):
+def test_a_retry_logs_a_warning_naming_the_successful_steps_whose_results_it_discards(caplog, compensates):
     with fail_step(charge, ConnectionError()):
-        run = order.using(max_attempts=1 if by_hand else 2).enqueue(compensates)
+        run = order.enqueue(compensates)
         drain()
-    if by_hand:
-        run.retry()
-        drain()
+    run.retry()
+    drain()
     assert run.status == "SUCCESS"
     found = [run.id in line and "release" in line for line in warnings(caplog, "dropped_steps")]
     assert found == ([True] if compensates else [])

@@ -10,4 +10,5 @@ w.id, w.claim_token, w.name, w.queue, w.input, w.serialization, w.attempt, w.max
     CASE WHEN (CASE WHEN w.headers ? 'task' THEN {{commit_to_disk}} END) IS DISTINCT FROM ''
         THEN {{was_interrupted w.activity}}
     END,
-    w.rules, CASE WHEN {{stop_mark}} <> '' THEN w.error END AS stopped_by
+    w.rules, CASE WHEN {{stop_mark}} <> '' THEN w.error END AS stopped_by,
+    {{stopping_duplicate}} IS NOT NULL AS has_stopping_duplicate

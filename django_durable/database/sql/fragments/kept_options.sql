@@ -15,7 +15,7 @@ CROSS JOIN LATERAL (
         END AS deduplication_id
     FROM (
         SELECT
-            -- A timeout, or that of the parent, overwrites the caller's deadline in the column.
+            -- A timeout overwrites the caller's deadline in the column. Before 0.13.0, so did that of the parent.
             CASE WHEN w.timeout IS NULL AND w.parent_id IS NULL THEN w.deadline ELSE (w.headers ->> 'deadline')::timestamptz END,
             -- A run that has started has met its expiry.
             CASE WHEN w.started_at IS NULL THEN w.expires_at END,

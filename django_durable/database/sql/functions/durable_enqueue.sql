@@ -47,8 +47,8 @@ BEGIN
         CASE WHEN place IS NULL THEN 'DELAYED' ELSE 'ENQUEUED' END, place, place, place,
         CASE WHEN place IS NOT NULL THEN pg_current_xact_id() END, CASE WHEN place IS NULL THEN due END,
         new_id, name, queue, priority, partition_key, limit_key, deduplication_id, app_version, max_attempts, timeout,
-        '{"args": ' || args::text || ', "kwargs": ' || kwargs::text || '}', 'json', attributes, '{}', 0, 0, false,
-        statement_timestamp(), statement_timestamp()
+        '{"args": ' || args::text || ', "kwargs": ' || kwargs::text || '}', 'json', attributes, '{"from_sql": true}',
+        0, 0, false, statement_timestamp(), statement_timestamp()
     )
     ON CONFLICT DO NOTHING;
     IF FOUND THEN

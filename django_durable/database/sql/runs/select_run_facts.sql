@@ -1,8 +1,8 @@
 -- Read the facts that decide which commands may be applied to runs (runs/refusals.py).
 -- The last four are expensive, and are read only if a command `starts_over`. Duplicates are looked for in `queue`,
--- or in each run's own if that is null.
+-- or in each run's own if that is null. The two before those are read only for runs that were chosen `by_filter`.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_undo_of_run, durable_children,
---              durable_deduplication, durable_unique_call, durable_turn_order
+--              durable_deduplication, durable_unique_call, durable_turn_order, durable_limit_key
 --   locks      nothing
 --   returns    the fields of RunFacts, for each run that exists
 WITH RECURSIVE family AS (
@@ -32,6 +32,25 @@ WITH RECURSIVE family AS (
     -- The last such call of each run. Unlike a join, a lookup in this object is quick whatever the statistics say.
     SELECT jsonb_object_agg(last.id, last.step) AS steps
     FROM (SELECT id, max(step) AS step FROM not_undone WHERE id IS NOT NULL GROUP BY id) AS last
+), lines AS (
+    -- The ordered keys of the runs that have ended without success.
+    SELECT w.limit_key, min(w.created_at) AS created_at
+    FROM durable_workflow_status AS w
+    WHERE %(by_filter)s AND w.id = ANY(%(ids)s::text[]) AND {{is_ordered}}
+        AND w.status || '' IN ('ERROR', 'CANCELLED', 'MAX_RECOVERY_ATTEMPTS_EXCEEDED')
+    GROUP BY w.limit_key
+), last_in_line AS (
+    -- The newest run of each that has succeeded, or still may.
+    SELECT jsonb_object_agg(lines.limit_key, newest.id) AS ids
+    FROM lines
+    CROSS JOIN LATERAL (
+        SELECT w.id
+        FROM durable_workflow_status AS w
+        WHERE w.limit_key = lines.limit_key AND w.created_at >= lines.created_at AND {{is_ordered}}
+            AND w.status || '' NOT IN ('ERROR', 'CANCELLED', 'MAX_RECOVERY_ATTEMPTS_EXCEEDED')
+        ORDER BY w.created_at DESC, coalesce(w.parent_step, 0) DESC, length(w.id) DESC, w.id DESC
+        LIMIT 1
+    ) AS newest
 )
 SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows', {{has_undo}}, {{undo_status}},
     w.cancelled_claim IS NOT NULL, w.delay_until IS NOT DISTINCT FROM {{awaiting_turn}},
@@ -77,6 +96,17 @@ SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows',
             LIMIT 1
         )
     ) END,
+    CASE WHEN {{is_ordered}} AND w.status <> 'SUCCESS' THEN (
+        -- This is the order of sort_by_turn().
+        SELECT (d.created_at, coalesce(d.parent_step, 0), length(d.id), d.id)
+            > (w.created_at, coalesce(w.parent_step, 0), length(w.id), w.id)
+        FROM durable_workflow_status AS d
+        WHERE d.id = (SELECT ids FROM last_in_line) ->> w.limit_key
+    ) END IS TRUE,
+    CASE WHEN %(by_filter)s AND w.status = 'CANCELLED' THEN w.cancelled_at = (
+        SELECT {{cancel_time}} FROM (SELECT w.parent_id) AS child, durable_workflow_status AS w
+        WHERE w.id = child.parent_id AND w.status || '' = 'CANCELLED'
+    ) END IS TRUE,
     CASE WHEN %(starts_over)s AND {{has_undo}} THEN (
         SELECT f.id {{follow_ups}} AND f.name = w.headers #>> '{undo,name}' LIMIT 1
     ) END,

@@ -29,11 +29,10 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue),
     failed_attempts = CASE WHEN is_queued THEN w.failed_attempts END,
     deduplication_id = CASE WHEN is_queued THEN w.deduplication_id ELSE entering.deduplication_id END,
     expires_at = CASE WHEN is_queued THEN w.expires_at ELSE entering.expires_at END,
-    deadline = CASE WHEN is_queued THEN w.deadline ELSE least(entering.deadline, (
-        SELECT p.deadline
-        FROM durable_workflow_status AS p
-        WHERE %(of_parents)s AND p.id = w.parent_id AND w.deadline IS NOT NULL
-    )) END,
+    deadline = CASE WHEN is_queued THEN w.deadline ELSE entering.deadline END,
+    -- Before 0.13.0, a child had a copy of its parent's deadline, which it loses here.
+    times_out_with_parent = w.times_out_with_parent OR w.deadline IS NOT NULL AND NOT w.headers ? 'deadline',
+    cancelled_at = CASE WHEN w.status = 'CANCELLED' THEN {{cancel_time}} END,
     error = CASE WHEN is_queued THEN w.error END,
     headers = CASE WHEN is_queued THEN w.headers ELSE entering.headers END,
     started_at = NULL, completed_at = NULL, output = NULL, wake_at = NULL, wait_topic = NULL,

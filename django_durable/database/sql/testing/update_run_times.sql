@@ -11,7 +11,8 @@ SET delay_until = CASE WHEN w.delay_until = {{awaiting_turn}} THEN w.delay_until
     wake_at = w.wake_at - passed.time,
     deadline = w.deadline - passed.time, expires_at = w.expires_at - passed.time,
     created_at = w.created_at - passed.time, started_at = w.started_at - passed.time,
-    completed_at = w.completed_at - passed.time, due_at = w.due_at - passed.time,
+    completed_at = w.completed_at - passed.time, cancelled_at = w.cancelled_at - passed.time,
+    due_at = w.due_at - passed.time,
     headers = w.headers || jsonb_strip_nulls(jsonb_build_object(
         'bounces_until', (w.headers ->> 'bounces_until')::timestamptz - passed.time,
         'deadline', (w.headers ->> 'deadline')::timestamptz - passed.time,

@@ -1,6 +1,6 @@
 -- Read the seconds until each kind of timer is next due; negative if it is overdue.
---   indexes    durable_due, durable_deadline, durable_expiry, the first entry of each; durable_wake_into_line;
---              durable_schedule_next; durable_turn_changed
+--   indexes    durable_due, durable_deadline, durable_new_timeouts, durable_expiry, the first entry of each;
+--              durable_wake_into_line; durable_schedule_next; durable_turn_changed
 --   planner    no sorts, long-lived
 --   locks      nothing
 --   returns    seconds to the next delayed run, deadline, expiry, wake that requeues a run, and schedule; null if none
@@ -12,12 +12,19 @@ SELECT
          AND w.delay_until BETWEEN {{cursor_time promotion}} AND {{horizon}}
      ORDER BY w.delay_until
      LIMIT 1),
-    (SELECT extract(epoch FROM w.deadline - statement_timestamp())::float8
-     FROM durable_workflow_status AS w
-     WHERE w.deadline BETWEEN {{cursor_time deadline}} AND {{horizon}}
-         AND w.status IN ('DELAYED', 'ENQUEUED', 'PENDING', 'WAITING')
-     ORDER BY w.deadline
-     LIMIT 1),
+    extract(epoch FROM least(
+        (SELECT w.deadline
+         FROM durable_workflow_status AS w
+         WHERE w.deadline BETWEEN {{cursor_time deadline}} AND {{horizon}}
+             AND w.status IN ('DELAYED', 'ENQUEUED', 'PENDING', 'WAITING')
+         ORDER BY w.deadline
+         LIMIT 1),
+        (SELECT w.deadline
+         FROM durable_workflow_status AS w
+         WHERE w.deadline >= {{cursor_time deadline}} AND {{has_new_timeout}}
+         ORDER BY w.deadline
+         LIMIT 1)
+    ) - statement_timestamp())::float8,
     (SELECT extract(epoch FROM w.expires_at - statement_timestamp())::float8
      FROM durable_workflow_status AS w
      WHERE w.expires_at BETWEEN {{cursor_time expiry}} AND {{horizon}} AND w.status IN ('DELAYED', 'ENQUEUED')

@@ -1,0 +1,35 @@
+from django.db import migrations, models
+
+from django_durable.migrations._schema import AddIndexBesideWrites
+
+
+class Migration(migrations.Migration):
+    atomic = False
+
+    dependencies = [
+        ("durable", "0053_descendants"),
+    ]
+
+    operations = [
+        AddIndexBesideWrites(
+            model_name="workflowstatus",
+            index=models.Index(
+                condition=models.Q(
+                    ("deadline__lte", models.F("completed_at")),
+                    ("rules__isnull", False),
+                    ("status", "CANCELLED"),
+                    models.Q(cancelled_at__isnull=True) | models.Q(cancelled_at__lt=models.F("deadline")),
+                ),
+                fields=["deadline"],
+                name="durable_new_timeouts",
+            ),
+        ),
+        AddIndexBesideWrites(
+            model_name="workflowstatus",
+            index=models.Index(
+                condition=models.Q(cancelled_claim__isnull=False),
+                fields=["cancelled_claim"],
+                name="durable_stopping",
+            ),
+        ),
+    ]
