@@ -8,7 +8,7 @@ from django_durable.core.adapters import Dependents, PlainCall, adapters
 from django_durable.core.compat import call_despite_loop, get_running_loop
 from django_durable.core.conf import settings
 from django_durable.core.cron_lines import CELERY_FIELDS, list_celery_fields
-from django_durable.core.headers import BEGUN_BY_HEADER
+from django_durable.core.headers import BEGUN_BY_HEADER, DELIVERED_HEADER
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.retry import Backoff
 from django_durable.database import clock
@@ -32,6 +32,7 @@ from django_durable.payloads.lazy_instances import seal_here
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.runs.caller_context import omitting_locale
+from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.current_run import (
     default_locale,
     fetch_outside_transaction,

@@ -62,6 +62,8 @@ EXEMPT_CRASHES_HEADER = "excused"
 BEGUN_HEADER = "begun"
 # Written with it by a Celery task
 BEGUN_BY_HEADER = "begun_by"  # a random id of the call that has written the mark
+# Written by a Celery task whose run has been interrupted: the attempt that has started last, by run id
+DELIVERED_HEADER = "delivered"
 # Written when the code inside an asyncio.wait_for() starts a task, if wait_for() has no task of its own
 TASKLESS_HEADER = "taskless_wait_for"
 # Written by `workflows.concurrency.lock_waits`: where a run was suspended behind a lock, and for how long

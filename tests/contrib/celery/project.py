@@ -147,7 +147,7 @@ def report_progress(self):
     calls.append((self.AsyncResult(self.request.id).state, self.AsyncResult(self.request.id).info))
 
 
-@app.task(name="reject", bind=True)
+@app.task(name="reject", bind=True, acks_late=True)
 def reject(self, requeue):
     if not self.request.delivery_info["redelivered"]:
         raise Reject("not now", requeue=requeue)

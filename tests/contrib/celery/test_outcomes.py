@@ -18,7 +18,7 @@ from django.utils import timezone
 
 from django_durable import control, health, retrieve, step, uuid4, workflow
 from django_durable.core.retry import Backoff
-from django_durable.exceptions import StepProcessDied, StepTimeout
+from django_durable.exceptions import StepProcessDied, StepTimeout, UnknownSerialization
 from django_durable.testing import advance, crash_at, drain, fail_step, shift
 from tests.contrib.celery.project import Hooked, add, calls, echo, fail, total
 from tests.stages import usually_only
@@ -690,6 +690,39 @@ def test_a_task_that_raises_system_exit_is_redelivered_with_reject_on_worker_los
     place_order(charge)
     drain()
     assert calls == ["ship"]
+
+
+@commits
+@pytest.mark.parametrize("way", ["crash", "outage"])
+def test_only_an_attempt_that_was_cut_off_is_redelivered(task, way):
+    @task(bind=True, acks_late=True)
+    def charge(self):
+        calls.append((self.request.retries, self.request.delivery_info["redelivered"]))
+        if len(calls) in (1, 4):
+            if way == "crash":
+                die()
+            with transaction.atomic():
+                connection.cursor().execute("SELECT pg_terminate_backend(pg_backend_pid())")
+        if self.request.retries < 3:
+            raise self.retry(countdown=0)
+
+    charge.delay()
+    drain()
+    assert calls == [(0, False), (0, True), (1, False), (2, False), (2, True), (3, False)]
+
+
+def test_a_task_that_has_waited_for_other_code_is_redelivered(task):
+    @task(bind=True, acks_late=True)
+    def charge(self):
+        calls.append(self.request.delivery_info["redelivered"])
+        if len(calls) == 1:
+            raise UnknownSerialization("zstd", ["json"])
+
+    result = charge.delay()
+    drain()
+    control.set_delay(result.id, delay=0)
+    drain()
+    assert calls == [False, True]
 
 
 def test_a_time_limit_error_is_stored_if_apply_async_turns_off_ignore_result(task, attempt_step):

@@ -184,6 +184,13 @@ def test_a_task_fails_if_it_exits_or_raises_reject_without_requeue():
     assert retrieve(rejected.id).status == retrieve(left.id).status == "ERROR"
 
 
+def test_a_task_without_acks_late_is_not_requeued_by_reject(monkeypatch):
+    monkeypatch.setattr(project.reject, "acks_late", False)
+    result = project.reject.delay(True)
+    drain()
+    assert (type(result.result), retrieve(result.id).status) == (Reject, "ERROR")
+
+
 def test_a_task_that_raises_asyncio_cancelled_error_fails_with_worker_lost_error():
     result = project.leave.delay(is_cancelled=True)
     drain()

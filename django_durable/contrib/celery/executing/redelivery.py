@@ -19,6 +19,7 @@ from django_durable.contrib import integration
 from django_durable.contrib.celery.context import Attempt, AttemptRecord, describe_retry, keep_trying
 from django_durable.contrib.celery.messages import TaskMessage
 from django_durable.contrib.celery.models import get_results_alias
+from django_durable.models import WorkflowStatus
 
 EARLY_LOSSES = 2  # how often a task is tried again if its process dies before its code starts
 BACKOFF = integration.Backoff(1.0, 60.0)
@@ -73,6 +74,23 @@ def is_forbidden(task: Any) -> bool:
     worker that crashed.
     """
     return refuses_repeats(task) and keep_trying(integration.has_begun)
+
+
+def note_delivery(attempt: Attempt) -> bool:
+    """Return whether the attempt may have started before, and note that it starts now if that is needed.
+
+    A run remains interrupted for good, but each `retry()` sends a new message. So from the first interruption
+    on, the run stores which attempt has started last. A fork inherits that header, but has another id.
+    """
+    context = integration.get_run_context()
+    run = context.run
+    if not run.was_interrupted:
+        return run.stopped_by is not None
+    headers = WorkflowStatus.objects.using(context.using).filter(pk=run.id).values_list("headers", flat=True)
+    delivered = keep_trying(headers.get).get(integration.DELIVERED_HEADER, {})
+    mark = {integration.DELIVERED_HEADER: {run.id: attempt.key}}
+    keep_trying(partial(integration.add_headers, context, mark))
+    return bool(delivered.get(run.id, attempt.key) == attempt.key)
 
 
 def reset_counts(message: TaskMessage) -> TaskMessage:
