@@ -6,7 +6,7 @@ from contextlib import nullcontext
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from celery import bootsteps, signals
+from celery import Task, bootsteps, signals
 from celery.beat import Service
 from celery.schedules import crontab, schedule
 from django.apps import apps
@@ -19,7 +19,7 @@ from kombu.common import Broadcast
 from django_durable import retrieve, schedules
 from django_durable.contrib.celery import gradual
 from django_durable.models import Schedule, WorkflowStatus
-from django_durable.testing import drain
+from django_durable.testing import drain, shift
 from tests.contrib.celery.project import ADAPTER, CONFIG, calls, echo
 from tests.docs.blocks import blocks
 from tests.support.waiting import LONGEST
@@ -55,6 +55,51 @@ def test_beat_entries_become_schedules_in_the_queues_of_their_tasks(app):
     sender = schedules.run_now("often")
     drain("mail")
     assert (calls, retrieve(sender.result()).record.expires_at is not None) == (["tick"], True)
+
+
+class Expiring(Task):
+    expires = 60
+
+
+class ExpiringWhenSent(Task):
+    def apply_async(self, *args, **options):
+        return super().apply_async(*args, **options | {"expires": 60})
+
+
+@pytest.mark.parametrize("waited", [40, 80])
+@pytest.mark.parametrize(
+    ("declared", "annotation", "options"),
+    [
+        ({"expires": 60}, {}, {}),
+        ({"base": Expiring}, {}, {}),
+        ({"base": ExpiringWhenSent}, {}, {}),
+        ({}, {"expires": 60}, {}),
+        ({"expires": 10}, {}, {"expires": 60, "countdown": 30}),
+    ],
+    ids=["decorator", "base class", "apply_async", "annotation", "options"],
+)
+def test_a_periodic_task_expires_from_its_occurrence(new_app, declared, annotation, options, waited):
+    entry = {"task": "poll", "schedule": 86400, "options": options}
+    app = new_app(task_annotations={"poll": annotation}, beat_schedule={"poll": entry})
+
+    @app.task(name="poll", shared=False, bind=True, **declared)
+    def poll(self):
+        calls.append((datetime.fromisoformat(self.request.expires) - datetime.now(UTC)).total_seconds())
+
+    migrate()
+    schedules.run_now("poll")
+    shift(waited)
+    drain()
+    assert calls == ([pytest.approx(20, abs=10)] if waited < 60 else [])
+
+
+def test_a_periodic_task_joins_a_backlog_when_it_is_due(app):
+    app.conf.beat_schedule = {"often": {"task": "echo", "schedule": 86400, "args": ["tick"]}}
+    migrate()
+    (echo.si("earlier") | echo.si("later")).delay()
+    schedules.run_now("often")
+    drain()
+    assert calls == ["earlier", "tick", "later"]
 
 
 def test_a_crontab_with_day_of_month_and_day_of_week_fires_only_when_both_match(app):

@@ -5,7 +5,7 @@ When a schedule fires, it sends the entry's task through Celery, so task routes 
 
 import logging
 from concurrent.futures import Future
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 from typing import Any
 
@@ -13,11 +13,11 @@ from celery import schedules
 from celery.app.defaults import DEFAULTS
 from celery.beat import ScheduleEntry, Scheduler, SchedulingError
 
-from django_durable import retrieve, schedule, step, workflow, workflow_id
+from django_durable import schedule, step, workflow
 from django_durable.contrib.celery.executing import runs
-from django_durable.contrib.celery.messages import clamp_priority
+from django_durable.contrib.celery.messages import HIGHEST_PRIORITY
 from django_durable.contrib.celery.project import get_app, has_transport
-from django_durable.contrib.integration import CELERY_FIELDS, list_celery_fields
+from django_durable.contrib.integration import CELERY_FIELDS, clock, get_run_context, list_celery_fields
 from django_durable.schedules import occurrence
 
 CLEANUP = "celery.backend_cleanup"
@@ -87,9 +87,9 @@ def declare_schedules(app: Any) -> None:
     for name, entry in list_entries(app).items():
         if (times := get_times(entry)) is None:
             continue
-        options = dict(entry.get("options") or {})
         task = app.tasks.get(entry["task"])
-        options.setdefault("queue", getattr(task, "queue", None))
+        options = {option: getattr(task, option, None) for option in ("queue", "expires")}
+        options.update(entry.get("options") or {})
         route = app.amqp.router.route(
             {key: value for key, value in options.items() if value is not None},
             entry["task"],
@@ -101,7 +101,6 @@ def declare_schedules(app: Any) -> None:
         expires = options.get("expires")
         sender = send_entry.using(
             queue=getattr(route.get("queue"), "name", app.conf.task_default_queue),
-            priority=clamp_priority(route.get("priority") or 0),
             expires_in=expires if isinstance(expires, int | float) else None,
         )
         schedule(name=_shorten(name), args=(name,), **times)(sender)
@@ -147,7 +146,10 @@ def _send_entry(name: str) -> str | None:
         return None
     # The headers are copied, because Sentry changes them.
     headers = {**(entry.options.get("headers") or {}), "celery_beat_task": True}
-    entry.options = {**entry.options, "headers": headers}
+    # Beat would have sent the task when the schedule fired, so `expires` and `countdown` count from then.
+    context = get_run_context()
+    waited = timedelta(seconds=clock.read(context.using) - context.run.created_at.timestamp())
+    entry.options = {**entry.options, "headers": headers, "now": app.now().astimezone(UTC) - waited}
     return _Sender(app, lazy=True).send(entry)
 
 
@@ -162,14 +164,15 @@ def _is_crontab_due(entry: ScheduleEntry) -> bool:
         return False
     if (deadline := entry.app.conf.beat_cron_starting_deadline) is None:
         return True
-    fired_at = retrieve(str(workflow_id())).record.created_at  # The time in the queue doesn't count.
+    fired_at = get_run_context().run.created_at  # The time in the queue doesn't count.
     if fired_at.timestamp() - due_at.timestamp() > deadline:
         logger.warning(TOO_LATE, entry.name, due_at, extra={"event": "celery_beat_skipped"})
         return False
     return True
 
 
-@workflow(name="celery.beat", keep=runs.KEEP_OWN_RUNS)
+# It goes ahead of a backlog, or the task would wait behind that twice, and might expire.
+@workflow(name="celery.beat", priority=HIGHEST_PRIORITY, keep=runs.KEEP_OWN_RUNS)
 def send_entry(name: str) -> str | None:
     """Send the task of the named `beat_schedule` entry. Return the task's id, or None if it was skipped."""
     return _send_entry(name)
