@@ -14,7 +14,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django_durable.core.adapters import adapters
 from django_durable.core.conf import settings
 from django_durable.core.durations import in_seconds, read
-from django_durable.core.prefork import Prefork
+from django_durable.core.prefork import Prefork, find_prefork
 from django_durable.core.validators import (
     check_boolean,
     check_identifier,
@@ -123,6 +123,10 @@ def _parse_names(text: str) -> list[str]:
 
 
 def _parse_worker_id(text: str) -> str:
+    if "%" in text:
+        raise ArgumentTypeError(
+            "placeholders such as %h aren't expanded; use the shell's, as in mail@$(hostname)"
+        )
     try:
         return check_identifier("worker id", text)
     except InvalidIdentifier as error:
@@ -226,7 +230,7 @@ def parse_keywords(keywords: Mapping[str, Any]) -> WorkerOptions:
     parser = ArgumentParser(exit_on_error=False)
     add_arguments(parser)
     try:
-        return build_options(vars(parser.parse_args(_format_arguments(keywords))))
+        return build_options(vars(parser.parse_args(_format_arguments(keywords))), find_prefork())
     except ArgumentError as error:
         raise InvalidOption(f"Invalid worker option: {error}") from None
 
@@ -245,7 +249,6 @@ def build_child_arguments(given: Mapping[str, Any], number: int, prefork: Prefor
             share += 1
         values["slots"] = max(share, 1)
     values["heartbeat_file"] = given["heartbeat_file"] and get_child_file(given["heartbeat_file"], number)
-    values["worker_id"] = given["worker_id"] and f"{given['worker_id']}-{number}"
     return ["--child", *_format_arguments(values | {"processes": None, "preload": None})]
 
 

@@ -84,8 +84,8 @@ def test_the_supervisors_heartbeat_file_reflects_the_oldest_heartbeat_of_its_chi
     assert file.stat().st_mtime == 1_000
 
 
-def test_each_child_process_has_its_own_id():
-    assert "--worker-id=here-2" in build_child_arguments(parse("--worker-id=here"), 2)
+def test_the_child_processes_share_the_worker_id():
+    assert "--worker-id=here" in build_child_arguments(parse("--worker-id=here"), 2)
 
 
 def test_each_child_process_gets_its_own_cpu_core():
@@ -142,7 +142,7 @@ def test_the_settings_apply_when_no_option_is_given(settings):
 @pytest.mark.parametrize(
     "argument",
     [
-        *(f"--worker-id={name}" for name in ("", " ", "a\0b", "\udcff", "x" * 300)),
+        *(f"--worker-id={name}" for name in ("", " ", "a\0b", "\udcff", "x" * 300, "mail@%h")),
         *(f"--shutdown-timeout={number}" for number in ("1e10", "inf", "nan", "-1", "9" * 5000)),
         "--poll-interval=1e10",
         f"--slots={10**10}",

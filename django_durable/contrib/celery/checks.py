@@ -6,12 +6,13 @@ from itertools import takewhile
 from typing import Any
 
 from celery import Task, signals
-from celery.app import backends
+from celery.app import backends, routes
 from celery.app.annotations import resolve_all
 from celery.app.defaults import DEFAULTS
 from celery.backends.base import DisabledBackend
 from celery.backends.rpc import RPCBackend
 from celery.exceptions import ImproperlyConfigured
+from celery.utils.functional import maybe_list
 from celery.worker.control import Panel
 from django.apps import apps
 from django.conf import settings
@@ -31,6 +32,7 @@ from django_durable.contrib.celery.sending import beat
 BACKEND = "django_durable.contrib.celery.results:Backend"
 # The receivers in these packages are known to be harmless if they aren't called.
 KNOWN_RECEIVERS = ("celery.", "django_durable.", "django_structlog.")
+REDIS_TRANSPORTS = ("redis", "sentinel")  # the beginnings of their names and URLs
 
 
 def check_celery(**_: Any) -> list[CheckMessage]:
@@ -134,6 +136,7 @@ def _check_worker(app: Any) -> Iterator[CheckMessage]:
     yield from _check_backend(app)
     yield from _check_retention(app)
     yield from _check_locks(tasks)
+    yield from _check_priorities(app, tasks)
 
 
 def _report_ignored(what: str, hint: str, *, is_error: bool = False) -> CheckMessage:
@@ -159,8 +162,7 @@ def _find_ignored_pool_settings(app: Any) -> Iterator[CheckMessage]:
     names = list(support.PREFORK_SETTINGS)
     if not integration.can_fork():
         names += ["task_time_limit", "task_soft_time_limit"]
-        names += ["worker_pool"] if pool.asks_for_prefork(app) else []
-        hint = "This system has no fork(), so tasks run as threads. Run the workers on Linux or in WSL."
+        hint = "This system has no fork(). Run the workers on Linux or in WSL."
     elif not pool.asks_for_prefork(app):
         hint = "Set CELERY_WORKER_POOL = 'prefork', or use --slots, --max-tasks and --max-memory."
     else:
@@ -264,6 +266,35 @@ def _check_retention(app: Any) -> Iterator[CheckMessage]:
             "Set DURABLE['RETENTION'] = {'succeeded': timedelta(days=1)}. That doesn't delete the results.",
             id="durable.W035",
         )
+
+
+def _check_priorities(app: Any, tasks: list[Any]) -> Iterator[CheckMessage]:
+    options = app.conf.broker_transport_options or {}
+    brokers = [app.conf.broker_transport, *(maybe_list(app.conf.broker_write_url) or ())]
+    has_redis = any(str(each).startswith(REDIS_TRANSPORTS) for each in brokers)
+    if "priority_steps" in options or "sep" in options or options.get("queue_order_strategy") == "priority":
+        setting = "priority_steps, sep and queue_order_strategy from broker_transport_options"
+    elif has_redis and any(_find_priorities(app, tasks)):
+        setting = "Redis's broker URL from the settings and the environment"
+    else:
+        return
+    yield Error(
+        "Celery's priorities are set up for Redis, where 0 starts first. In PostgreSQL, it would start last.",
+        "Reverse the priorities of the tasks that move, also in calls of apply_async(). Then remove "
+        f"{setting}, or silence this check if other queues stay on Redis.",
+        id="durable.E037",
+    )
+
+
+def _find_priorities(app: Any, tasks: list[Any]) -> Iterator[Any]:
+    """Yield the priorities that the app's settings and tasks declare."""
+    yield app.conf.task_default_priority
+    yield from (task.priority for task in tasks)
+    yield from ((entry.get("options") or {}).get("priority") for entry in app.conf.beat_schedule.values())
+    for router in routes.prepare(app.conf.task_routes):
+        if isinstance(router, routes.MapRoute):
+            given = [*router.map.values(), *router.patterns.values()]
+            yield from (route.get("priority") for route in given if isinstance(route, Mapping))
 
 
 def _check_locks(tasks: list[Any]) -> Iterator[CheckMessage]:

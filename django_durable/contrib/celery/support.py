@@ -9,8 +9,6 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from django_durable.contrib.celery.executing.pool import PREFORK
-
 
 @dataclass(frozen=True)
 class Unsupported:
@@ -45,8 +43,8 @@ SETTINGS = {
     **reported("beat_enable_remote_control", "Use `manage.py durable_health`."),
     **reported(
         "broker_transport_options",
-        f"Remove priority_steps and queue_order_strategy. {PRIORITIES} Queues are served in turn.",
-        when=lambda options: {"priority_steps", "queue_order_strategy"}.intersection(options or ()),
+        "Remove queue_order_strategy. Queues are served in turn.",
+        when=lambda options: "queue_order_strategy" in (options or ()),
     ),
     **reported("result_failure_expires", "Use result_expires. Failed runs stay in the admin regardless."),
     **reported("task_queue_max_priority", PRIORITIES),
@@ -57,9 +55,6 @@ SETTINGS = {
     **reported("worker_hijack_root_logger worker_log_color worker_redirect_stdouts", LOGGING, when=bool),
     **reported("worker_log_datefmt worker_log_format worker_redirect_stdouts_level", LOGGING),
     **reported("worker_task_log_datefmt worker_task_log_format", LOGGING),
-    **reported(
-        "worker_pool", "Use 'prefork' or 'threads'.", when=lambda pool: pool not in (*PREFORK, "threads")
-    ),
     **reported("worker_pool_start_method", "Remove the setting. Task processes come from a fork server."),
     **reported("worker_soft_shutdown_timeout", "Use `run_queues --shutdown-timeout`."),
 }

@@ -24,7 +24,7 @@ HONOURED_SETTINGS = """
     task_soft_time_limit task_store_eager_result task_store_errors_even_if_ignored task_time_limit
     task_track_started
     worker_deduplicate_successful_tasks worker_disable_rate_limits
-    worker_concurrency worker_max_memory_per_child worker_max_tasks_per_child
+    worker_concurrency worker_max_memory_per_child worker_max_tasks_per_child worker_pool
 """
 
 IRRELEVANT_SETTINGS = """

@@ -7,12 +7,14 @@ from unittest import mock
 import pytest
 from celery import Celery, Task, signals
 from celery.app.defaults import DEFAULTS
+from celery.concurrency import prefork, solo, thread
 from celery.worker.control import Panel, control_command, inspect_command
 from django.core.checks import run_checks
+from django.core.exceptions import ImproperlyConfigured
 from kombu import Queue
 
-from django_durable import retrieve
-from django_durable.contrib.celery import support
+from django_durable import BackgroundWorker, retrieve
+from django_durable.contrib.celery import gradual, support
 from tests.contrib.celery import features
 from tests.contrib.celery.project import CONFIG
 
@@ -60,14 +62,13 @@ def test_every_remote_command_behaves_as_the_support_table_says(app):
     [
         ("task_acks_late", False, False),
         ("task_acks_late", True, False),
-        ("worker_pool", "gevent", True),
         ("worker_pool", "prefork", False),
         ("worker_direct", True, True),
         ("worker_direct", False, False),
         ("worker_hijack_root_logger", False, False),
         ("worker_log_format", "%(message)s", True),
         ("worker_prefetch_multiplier", 1, False),
-        ("broker_transport_options", {"priority_steps": [0, 1]}, True),
+        ("broker_transport_options", {"queue_order_strategy": "sorted"}, True),
         ("broker_transport_options", {"visibility_timeout": 60}, False),
     ],
 )
@@ -108,9 +109,75 @@ def test_a_queue_argument_is_an_error_if_it_decides_which_tasks_execute(new_app,
     assert f"(durable.{problem})" in check()
 
 
+@pytest.mark.parametrize(
+    "options", [{"priority_steps": [0, 1]}, {"sep": ":"}, {"queue_order_strategy": "priority"}]
+)
+def test_the_options_for_priorities_on_redis_are_an_error(new_app, options):
+    new_app(broker_transport_options=options)
+    assert "durable.E037" in check()
+
+
+@pytest.mark.parametrize(
+    ("broker", "is_redis"),
+    [
+        ({"broker_url": "redis://"}, True),
+        ({"broker_url": ["sentinel://", "sentinel://"]}, True),
+        ({"broker_write_url": "rediss://", "broker_transport": None, "durable_queues": ["mail"]}, True),
+        ({"broker_transport": "redis", "durable_queues": ["mail"]}, True),
+        ({"broker_url": "amqp://"}, False),
+    ],
+)
+@pytest.mark.parametrize(
+    "priorities",
+    [
+        {},
+        {"task_default_priority": 5},
+        {"task_annotations": {"echo": {"priority": 5}}},
+        {"task_routes": {"add": "mail", "ec*": {"priority": 5}}},
+        {"task_routes": ([("echo", {"priority": 5})],)},
+        {"beat_schedule": {"often": {"task": "echo", "schedule": 90, "options": {"priority": 5}}}},
+    ],
+)
+def test_a_priority_is_an_error_if_the_broker_is_redis(new_app, broker, is_redis, priorities):
+    new_app(gradual.Celery, **broker, **priorities).finalize()
+    assert ("durable.E037" in check()) == (is_redis and bool(priorities))
+
+
+@pytest.mark.parametrize(
+    ("pool", "is_prefork"),
+    [
+        ("prefork", True),
+        ("processes", True),
+        ("celery.concurrency.prefork:TaskPool", True),
+        ("celery.concurrency.prefork.TaskPool", True),
+        (prefork.TaskPool, True),
+        ("threads", False),
+        ("celery.concurrency.thread:TaskPool", False),
+        (thread.TaskPool, False),
+    ],
+)
+def test_a_pool_is_recognized_by_each_of_its_names(app, pool, is_prefork):
+    app.conf.update(worker_pool=pool)
+    assert (BackgroundWorker().options.prefork is not None, check()) == (is_prefork, "")
+
+
+@pytest.mark.parametrize("pool", [None, "solo", "gevent", "eventlet", "custom", "shop:Pool", solo.TaskPool])
+def test_a_worker_refuses_any_other_pool(app, pool):
+    app.conf.update(worker_pool=pool)
+    with pytest.raises(ImproperlyConfigured, match="CELERY_WORKER_POOL = 'prefork'"):
+        BackgroundWorker()
+
+
+def test_a_worker_refuses_prefork_if_the_platform_cannot_fork(app, monkeypatch):
+    app.conf.update(worker_pool="prefork")
+    monkeypatch.setattr("django_durable.contrib.integration.can_fork", lambda: False)
+    with pytest.raises(ImproperlyConfigured, match="needs fork"):
+        BackgroundWorker()
+
+
 def test_the_system_check_reports_prefork_settings_only_if_the_platform_cannot_fork(app, monkeypatch):
-    config = {"worker_pool": "prefork", "worker_concurrency": 2, "task_time_limit": 60}
-    app.conf.update(config)
+    config = {"worker_concurrency": 2, "task_time_limit": 60}
+    app.conf.update(config, worker_pool="prefork")
     assert check() == ""
     monkeypatch.setattr("django_durable.contrib.integration.can_fork", lambda: False)
     assert [name for name in config if name in check()] == list(config)

@@ -3,33 +3,50 @@
 from contextlib import suppress
 from typing import Any
 
+from celery.concurrency import ALIASES
+from celery.utils.imports import qualname
 from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.contrib import integration
 from django_durable.contrib.celery.project import get_app, is_set, uses_adapter
 
-PREFORK = ("prefork", "processes", "celery.concurrency.prefork:TaskPool")
+PREFORK = "celery.concurrency.prefork.TaskPool"
+THREADS = "celery.concurrency.thread.TaskPool"
 NO_POOL = (
-    "Choose how Celery tasks are executed. Set CELERY_WORKER_POOL = 'prefork' to give each slot a process, "
-    "as Celery does by default, or 'threads' if your tasks are thread-safe."
+    "Choose one of the two pools that `run_queues` has for Celery tasks. Set CELERY_WORKER_POOL = 'prefork' "
+    "to give each slot a process, as Celery does by default, or 'threads' if your tasks are thread-safe. In "
+    "place of 'solo', use either with --slots 1."
 )
+NO_FORK = (
+    "The prefork pool needs fork(). Run the workers on Linux or in WSL, or set CELERY_WORKER_POOL = "
+    "'threads', and use --slots 1 unless your tasks are thread-safe."
+)
+
+
+def _read_pool(app: Any) -> str | None:
+    """Return the dotted path of the class that `worker_pool` names, without importing it."""
+    # Ignore Celery's default, which is prefork, or `--slots 200` would unexpectedly start 200 processes.
+    if not is_set(app, "worker_pool"):
+        return None
+    pool = app.conf.worker_pool
+    path: str = (ALIASES.get(pool) or pool) if isinstance(pool, str) else qualname(pool)
+    return path.replace(":", ".")
 
 
 def asks_for_prefork(app: Any) -> bool:
     """Return whether the project explicitly sets Celery's `worker_pool` to prefork."""
-    # Ignore Celery's default, which is also prefork, or `--slots 200` would unexpectedly start 200 processes.
-    return app.conf.worker_pool in PREFORK and is_set(app, "worker_pool")
+    return _read_pool(app) == PREFORK
 
 
 def read_prefork() -> integration.Prefork | None:
     """Return the settings of the prefork pool, or None for threads. The project has to choose one of them."""
     app = get_app()
-    if not uses_adapter(app):
+    if not uses_adapter(app) or _read_pool(app) == THREADS:
         return None
-    if not is_set(app, "worker_pool"):
+    if not asks_for_prefork(app):
         raise ImproperlyConfigured(NO_POOL)
-    if not (asks_for_prefork(app) and integration.can_fork()):
-        return None
+    if not integration.can_fork():
+        raise ImproperlyConfigured(NO_FORK)
     kilobytes = _read_count(app, "worker_max_memory_per_child")
     recycling = integration.Recycling(
         _read_count(app, "worker_max_tasks_per_child"), kilobytes and kilobytes << 10
