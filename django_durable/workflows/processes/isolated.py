@@ -253,10 +253,9 @@ def _repeat_if_interrupted(
             raise stopping  # Leave the run to another worker.
         if context is not None and ending.has_started:
             context.note_interruption()
-            if target.kind == "task":  # It has to see that it was interrupted. Its process checks its mark.
-                pickled = _pickle_call(target, *call)
-            elif context.is_at_most_once:
+            if context.is_at_most_once and target.kind != "task":  # A task's process checks its mark.
                 raise context.stop.set(exceptions.TaskInterrupted(context.run.id))
+            pickled = _pickle_call(target, *call)  # The code has to see that it was interrupted.
 
 
 def _sleep(seconds: float, check: Callable[[], None]) -> None:
