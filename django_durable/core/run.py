@@ -89,6 +89,10 @@ class Run(NamedTuple):
     def started_at(self) -> datetime:
         return from_microseconds(self.started_us)
 
+    @property
+    def deadline(self) -> datetime | None:
+        return None if self.deadline_us is None else from_microseconds(self.deadline_us)
+
 
 HEADERS_COLUMN = Run._fields.index("headers")
 

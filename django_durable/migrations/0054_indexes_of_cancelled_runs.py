@@ -1,4 +1,6 @@
 from django.db import migrations, models
+from django.db.models.fields.json import KeyTextTransform
+from django.db.models.functions import Coalesce
 
 from django_durable.migrations._schema import AddIndexBesideWrites
 
@@ -27,8 +29,15 @@ class Migration(migrations.Migration):
         AddIndexBesideWrites(
             model_name="workflowstatus",
             index=models.Index(
-                condition=models.Q(cancelled_claim__isnull=False),
-                fields=["cancelled_claim"],
+                Coalesce(
+                    KeyTextTransform("unique_call", "headers"),
+                    "former_deduplication_id",
+                    models.Func(
+                        KeyTextTransform("turn", "headers"), models.Value("\x1f"), 2, function="split_part"
+                    ),
+                    output_field=models.TextField(),
+                ),
+                condition=models.Q(cancelled_claim__isnull=False, status="CANCELLED"),
                 name="durable_stopping",
             ),
         ),

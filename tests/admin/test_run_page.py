@@ -353,6 +353,14 @@ class TestEventsStreamsAndMessages:
         drain()
         assert shown(admin_client, run)["unread"] == []
 
+    def test_a_message_that_an_ended_run_has_not_read_is_shown(self, admin_client):
+        run = run_in(Status.PENDING)
+        assert send(run.pk, "paid", "payment")
+        control.cancel(run.pk)
+        page = admin_client.get(f"/admin/durable/workflowstatus/{run.pk}/change/").text
+        assert "Unread messages" in page
+        assert "payment" in page
+
     def test_the_page_shows_the_ignored_arguments_that_an_earlier_release_has_stored(self, admin_client):
         run = echo.enqueue(1)
         payload = '{"args": [2], "kwargs": {}}'

@@ -2,7 +2,7 @@
 -- It skips rows that other claims have locked, but returns them, because the cursor must not advance past them. If too
 -- few unlocked rows remain, or if a row has a limited key, it claims nothing.
 --   indexes    durable_line, one seek; durable_limit_patterns; then the rows by ctid. The status check, which has no
---              index, drops runs that another worker claimed after the statement began
+--              index, drops runs that another worker claimed after the statement began. For duplicates: durable_stopping
 --   planner    no sorts
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows it claims
 --   returns    id, rank, line of each row read, then claimed_run_columns, or nulls if it was not claimed; no rows if

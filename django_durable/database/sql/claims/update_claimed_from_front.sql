@@ -1,5 +1,6 @@
 -- Claim the first runs of a queue without limits or fairness, in one statement.
---   indexes    durable_line, durable_limit_patterns; a first scan, without locks, checks whether one of these runs has a limit of its own
+--   indexes    durable_line, durable_limit_patterns; a first scan, without locks, checks whether one of these runs has a limit of its own.
+--              For duplicates: durable_stopping
 --   planner    no sorts, long-lived
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows it claims
 --   returns    claimed_run_columns, or one row of nulls if there is nothing to claim. No rows if the claim needs a plan:

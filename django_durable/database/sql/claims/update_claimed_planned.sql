@@ -5,7 +5,8 @@
 -- see. That run keeps its position and is left to the next claim.
 --   indexes    durable_workflow_status_pkey, then the locked rows by ctid; the status is checked outside the scan, so
 --              no other index can be used. For the keys: durable_limit_pkey, durable_limit_in_flight,
---              durable_rate_window, durable_limit_patterns, durable_limit_hold_pkey, durable_rate_waiter_line
+--              durable_rate_window, durable_limit_patterns, durable_limit_hold_pkey, durable_rate_waiter_line.
+--              For duplicates: durable_stopping
 --   planner    no sorts, long-lived
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    claimed_run_columns of the claimed runs

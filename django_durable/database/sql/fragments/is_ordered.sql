@@ -1,2 +1,2 @@
 -- Whether run `w` has ordered=True. An undo or a failure handler only borrows the turn of its run.
-(w.headers ->> 'turn' = 'limit ' || w.limit_key AND NOT w.headers ? 'after')
+(w.headers ->> 'turn' = concat('limit ', w.limit_key) AND NOT w.headers ? 'after')

@@ -34,11 +34,10 @@ WITH RECURSIVE family AS (
     FROM (SELECT id, max(step) AS step FROM not_undone WHERE id IS NOT NULL GROUP BY id) AS last
 ), lines AS (
     -- The ordered keys of the runs that have ended without success.
-    SELECT w.limit_key, min(w.created_at) AS created_at
+    SELECT DISTINCT w.limit_key || '' AS limit_key
     FROM durable_workflow_status AS w
     WHERE %(by_filter)s AND w.id = ANY(%(ids)s::text[]) AND {{is_ordered}}
         AND w.status || '' IN ('ERROR', 'CANCELLED', 'MAX_RECOVERY_ATTEMPTS_EXCEEDED')
-    GROUP BY w.limit_key
 ), last_in_line AS (
     -- The newest run of each that has succeeded, or still may.
     SELECT jsonb_object_agg(lines.limit_key, newest.id) AS ids
@@ -46,7 +45,7 @@ WITH RECURSIVE family AS (
     CROSS JOIN LATERAL (
         SELECT w.id
         FROM durable_workflow_status AS w
-        WHERE w.limit_key = lines.limit_key AND w.created_at >= lines.created_at AND {{is_ordered}}
+        WHERE w.limit_key = lines.limit_key AND {{is_ordered}}
             AND w.status || '' NOT IN ('ERROR', 'CANCELLED', 'MAX_RECOVERY_ATTEMPTS_EXCEEDED')
         ORDER BY w.created_at DESC, coalesce(w.parent_step, 0) DESC, length(w.id) DESC, w.id DESC
         LIMIT 1
