@@ -70,6 +70,11 @@ def read_cron(expression: object) -> str:
     if not isinstance(expression, str):
         raise invalid("cron", "a string such as '0 9 * * mon-fri'", expression)
     fields = expression.split()
+    if len(fields) == 6 and "?" in (fields[2], fields[4]):
+        raise InvalidOption(
+            f"the cron expression {quoted(expression)} ends with a year, as in AWS EventBridge. Drop the "
+            "last field."
+        )
     other = _move_seconds_first(fields)
     try:
         parsed = parse(expression)

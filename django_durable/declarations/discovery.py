@@ -1,4 +1,4 @@
-"""Imports the `workflows` and `tasks` modules of the installed apps.
+"""Imports the `workflows` and `tasks` modules of the installed apps, with all their submodules.
 
 Modules that seem to be meant for this package are imported during `django.setup()`. The others, and any that
 fail, are imported when needed, so that they can't stop the project from starting. For example, Celery tasks
@@ -12,16 +12,19 @@ from contextlib import suppress
 from functools import cache
 from importlib import import_module
 from importlib.util import find_spec
+from inspect import getmodulename
 from pathlib import Path
 
-from django.apps import apps
+from django.apps import AppConfig, apps
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
 from django.utils.module_loading import module_has_submodule
 
+from django_durable.declarations import placement
 from django_durable.signals import code_loaded
 
 PACKAGE = "django_durable"
+SKIPPED = {"__main__", "conftest", "tests"}  # submodules that aren't meant for production
 NOT_IMPORTED = "Could not import %s. Any workflows or tasks that it declares are unknown to this process."
 
 logger = logging.getLogger("django_durable.tasks")
@@ -36,15 +39,16 @@ def import_early() -> None:
 
     Other `tasks` modules, and modules that fail to import, are left for `import_postponed()`.
     """
-    for name in _find_modules():
-        is_required = _uses_package(name)
+    placement.inspect_since(0)  # Models and other apps may have imported some already.
+    modules = list(_find_modules())
+    for name, file in modules:
+        is_required = name not in sys.modules and _uses_package(file)
         if is_required or name.endswith(".workflows"):
             with suppress(Exception):  # It is imported again later, which reports the error.
                 _import(name)
-        if name not in sys.modules:
-            _postponed.add(name)
-            if is_required:
-                _required.append(name)
+        if is_required and name not in sys.modules:
+            _required.append(name)
+    postpone(name for name, _ in modules)
 
 
 def list_task_modules() -> list[str]:
@@ -79,6 +83,7 @@ def import_required() -> None:
     for name in _required:
         _import_urlconf()
         _import(name)
+    placement.raise_errors()
 
 
 def import_all() -> None:
@@ -88,6 +93,7 @@ def import_all() -> None:
     """
     import_required()
     import_postponed()
+    placement.raise_errors()
     code_loaded.send(None)
 
 
@@ -101,23 +107,33 @@ def import_available() -> None:
     code_loaded.send_robust(None)
 
 
-def _find_modules() -> Iterator[str]:
+def _find_modules() -> Iterator[tuple[str, Path]]:
+    """Yield the name and the file of each module, without importing any."""
     for app in apps.get_app_configs():
         for name in ("workflows", "tasks"):
             if app.name != PACKAGE and module_has_submodule(app.module, name):
-                yield f"{app.name}.{name}"
+                yield from _list_modules(app, f"{app.name}.{name}")
 
 
-def _uses_package(name: str) -> bool:
-    """Guess whether a module that isn't imported yet uses django_durable, by searching its source code."""
-    if name in sys.modules or (spec := find_spec(name)) is None:
-        return False
-    folders = spec.submodule_search_locations or ()
-    files = [Path(spec.origin)] if spec.origin else []
-    files += [file for folder in folders for file in Path(folder).rglob("*.py")]
+def _list_modules(app: AppConfig, name: str) -> Iterator[tuple[str, Path]]:
+    spec = find_spec(name)
+    assert spec is not None
+    if spec.origin:
+        yield name, Path(spec.origin)
+    for folder in spec.submodule_search_locations or ():
+        for file in sorted(Path(folder).rglob("*.*", recurse_symlinks=True)):
+            parts = [*file.relative_to(folder).parent.parts, getmodulename(file) or ""]
+            module = ".".join([name, *parts]).removesuffix(".__init__")
+            is_module = all(part and "." not in part and part not in SKIPPED for part in parts)
+            if is_module and module != name and apps.get_containing_app_config(module) is app:
+                yield module, file
+
+
+def _uses_package(file: Path) -> bool:
+    """Guess whether a module uses django_durable, by searching its source code."""
     try:
         # If there is no source to search, assume that it does.
-        return any(file.suffix != ".py" or PACKAGE.encode() in file.read_bytes() for file in files)
+        return file.suffix != ".py" or PACKAGE.encode() in file.read_bytes()
     except OSError:
         return True
 
@@ -134,6 +150,7 @@ def _import_urlconf() -> None:
 
 def _import(name: str) -> None:
     """Import a module. Turn SystemExit into an error, or else a worker would appear to stop normally."""
+    start = placement.count_noted()
     try:
         import_module(name)
     except SystemExit as ended:
@@ -141,3 +158,5 @@ def _import(name: str) -> None:
             f"Importing {name} raised SystemExit({ended.code!r}). "
             "Remove the exit, or raise an ordinary exception instead."
         ) from ended
+    finally:
+        placement.inspect_since(start)

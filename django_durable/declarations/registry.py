@@ -24,6 +24,8 @@ from django_durable.core.validators import (
     is_template,
 )
 from django_durable.declarations import discovery
+from django_durable.declarations.placement import check_not_wrapped
+from django_durable.declarations.sources import Source
 from django_durable.exceptions import (
     DuplicateDeclaration,
     InvalidIdentifier,
@@ -32,6 +34,7 @@ from django_durable.exceptions import (
     UnknownWorkflow,
 )
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
+from django_durable.payloads.imports import find_loaded
 from django_durable.payloads.key_templates import fill_template
 from django_durable.payloads.lazy_instances import unsealed
 from django_durable.payloads.row_keys import RowKey, build_row_keys
@@ -86,6 +89,10 @@ MAX_MEGABYTES = 1 << 40
 RESERVED_PREFIX = "durable."  # the prefix of the names that the package records itself
 BY_POSITION = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_OR_KEYWORD)
 KEYS = ("limit_key", "partition_key")  # options that may be templates, filled from the arguments
+TWO_FUNCTIONS = (
+    "two functions have the name {0!r}, so one would execute in place of the other. Give each its own name, "
+    "or one with name=. If they have a decorator in common, it needs functools.wraps()."
+)
 
 
 def check_not_declared(function: object, decorator: str) -> None:
@@ -197,6 +204,7 @@ class FunctionDeclaration:
     name: str
     function: Callable[..., Any]
     retries: RetryPolicy
+    source: Source | None = None  # set by the decorators
     is_async: bool = field(init=False)
 
     @property
@@ -213,6 +221,12 @@ class FunctionDeclaration:
         bound = get_signature(self.function).bind(*args, **kwargs)
         bound.apply_defaults()
         return bound.arguments
+
+    def check_not_replaced(self, name: str, found: object) -> None:
+        """Raise DuplicateDeclaration if `found`, which a worker would find by `name`, is another function."""
+        source = found.source if isinstance(found, FunctionDeclaration) else None
+        if self.source and source and self.source.differs_from(source):
+            raise DuplicateDeclaration(TWO_FUNCTIONS.format(name))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -309,11 +323,15 @@ class StepDeclaration(FunctionDeclaration):
         assert undo is not None
         if mismatch := undo.explain_undo_mismatch(args, kwargs):
             raise TypeError(f"{undo.title} must take the arguments of {self.title} to undo it: {mismatch}")
-        if steps.get(undo.path) is not undo:
-            raise DuplicateDeclaration(
-                f"the undo of {self.title} is one of two steps named {undo.path!r}. Rename one with name=."
-            )
+        undo.check_not_replaced(undo.path, steps.get(undo.path))
         return undo.path
+
+    def check_importable(self) -> None:
+        """Raise DuplicateDeclaration if the step is isolated, and its process would import another one."""
+        if self.isolated:
+            module, name = self.function.__module__, self.function.__qualname__
+            found = getattr(find_loaded(module, name), "declaration", None)
+            self.check_not_replaced(f"{module}.{name}", found)
 
     def explain_undo_mismatch(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> str:
         """Return why this step cannot undo a call with these arguments, or an empty string if it can."""
@@ -352,6 +370,7 @@ class StepDeclaration(FunctionDeclaration):
 
 def check_undo(undo: object) -> StepDeclaration | None:
     """Return the declaration of the step given as `undo`, or raise InvalidOption."""
+    check_not_wrapped(undo, "step")
     declared = getattr(undo, "declaration", None)
     if undo is not None and not isinstance(declared, StepDeclaration):
         raise invalid("undo", "a @step function", undo)
@@ -364,6 +383,7 @@ def check_handler(on_failure: object) -> WorkflowDeclaration | None:
     """Return the declaration of the workflow given as `on_failure`, or raise InvalidOption."""
     if on_failure is None:
         return None
+    check_not_wrapped(on_failure, "workflow")
     declared = getattr(on_failure, "declaration", None)
     if not isinstance(declared, WorkflowDeclaration) or getattr(on_failure, "options", 0) != declared.options:
         raise invalid("on_failure", "a @workflow function, without using()", on_failure)
@@ -497,6 +517,7 @@ class WorkflowDeclaration(FunctionDeclaration):
 
     def check_call(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> None:
         """Raise TypeError for wrong arguments now, in the caller, rather than later in a worker."""
+        workflows.check_current(self)
         if mismatch := explain_mismatch(self.function, len(args), tuple(kwargs)):
             raise TypeError(
                 f"workflow {self.name!r} cannot be called with these arguments: "
@@ -514,11 +535,12 @@ class WorkflowDeclaration(FunctionDeclaration):
 
 
 class Registry:
-    """Maps names to workflows. The same function may register again, so that modules can be reloaded."""
+    """Maps names to workflows. A function may register again, so that modules can be reloaded."""
 
     def __init__(self) -> None:
         self._declared: dict[str, WorkflowDeclaration] = {}
         self._task_paths: dict[str, str] = {}  # for the names and aliases that tasks have chosen
+        self._sources: dict[str, Source] = {}  # the function that last claimed each name
         self._find: Callable[[str], WorkflowDeclaration | None] = lambda name: None
 
     def register_finder(self, find: Callable[[str], WorkflowDeclaration | None]) -> None:
@@ -533,8 +555,23 @@ class Registry:
         names = (declaration.name, *declaration.aliases)
         for name in names:
             self._check_duplicate(name, declaration.origin)
+        if declaration.source is not None:
+            self.claim(names, declaration.source)
         for name in names:
             self._declared[name] = declaration
+
+    def claim(self, names: Sequence[str], source: Source) -> None:
+        """Reserve names for a workflow or task. Raise DuplicateDeclaration if another function has one."""
+        for name in names:
+            if name in self._sources and self._sources[name].conflicts_with(source):
+                raise DuplicateDeclaration(TWO_FUNCTIONS.format(name))
+        self._sources.update(dict.fromkeys(names, source))
+
+    def check_current(self, declaration: WorkflowDeclaration) -> None:
+        """Raise DuplicateDeclaration if another function has replaced this one or its failure handler."""
+        declaration.check_not_replaced(declaration.name, self._declared.get(declaration.name))
+        if declaration.on_failure is not None:
+            self.check_current(declaration.on_failure)
 
     def add_task_names(self, names: Sequence[str], path: str) -> None:
         """Map a task's custom name and aliases to its dotted path."""
@@ -599,6 +636,7 @@ class Registry:
 
     def remove(self, declaration: WorkflowDeclaration) -> None:
         self._declared = {name: each for name, each in self._declared.items() if each is not declaration}
+        self._sources = {name: each for name, each in self._sources.items() if each is not declaration.source}
 
     def __contains__(self, name: str) -> bool:
         if name not in self._declared:

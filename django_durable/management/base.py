@@ -119,10 +119,8 @@ class DurableCommand(BaseCommand):
     """A command whose subclasses implement `work()`. This package's errors are raised as CommandError."""
 
     requires_system_checks = ["durable"]  # Other checks may query a database that is down.
-    _has_terminal = False  # This stays False for call_command(), so that programs are never asked.
 
     def run_from_argv(self, argv: list[str]) -> None:
-        self._has_terminal = sys.stdin is not None and sys.stdin.isatty()
         super().run_from_argv([*argv[:2], *_put_django_options_first(argv[2:])])
 
     def handle(self, *args: Any, **options: Any) -> None:
@@ -140,26 +138,20 @@ class DurableCommand(BaseCommand):
     def work(self, using: str, options: dict[str, Any]) -> None:
         raise NotImplementedError
 
-    def can_ask(self, options: dict[str, Any]) -> bool:
-        return self._has_terminal and bool(options["interactive"])
-
     def confirm(self, question: str, options: dict[str, Any]) -> None:
-        """Ask the user for confirmation, and raise CommandError unless the answer is yes.
-
-        Do nothing if there is no terminal, or if --noinput was given.
-        """
-        if not self.can_ask(options):
+        """Ask for confirmation unless --noinput was given. Raise CommandError unless the answer is yes."""
+        if not options["interactive"]:
             return
         try:
             self.stderr.write(f"{question} [y/N] ", self.style.WARNING, ending="")
             self.stderr.flush()
-            answer = sys.stdin.readline()
+            answer = sys.stdin.readline() if sys.stdin else ""
         except KeyboardInterrupt:
             answer = ""
-        if not answer.endswith("\n"):  # Ctrl-C or Ctrl-D
+        if not answer.endswith("\n"):  # Ctrl-C, or the end of the input
             self.stderr.write("")
         if answer.strip().lower() not in ("y", "yes"):
-            raise CommandError("aborted; nothing was changed")
+            raise CommandError("aborted; nothing was changed. To go ahead, answer yes or pass --noinput.")
 
     def write_table(self, heads: tuple[str, ...], rows: Sequence[Sequence[object]]) -> None:
         head, *lines = table(heads, rows)

@@ -207,11 +207,12 @@ def _convert_dict(kind: Any, parts: tuple[Any, ...], values: dict[str, Any]) -> 
 
 
 def _fetch(kind: type[Model], text: str) -> Model:
-    """Return the row that has this primary key, or a key such as "shop.order:7"."""
+    """Return the row that has this primary key, or a key such as "shop.order:7" or "shop.seat:1,2"."""
     model, pk = parse_row_key(text) or (kind, text)
     if model is Model or model._meta.abstract or not issubclass(model, kind):
         raise InvalidOption(f"{quoted(text)} doesn't name a row of {kind.__name__}; write app.model:7")
-    row = model._base_manager.using(router.db_for_write(model)).filter(pk=pk).first()
+    key = tuple(pk.split(",", len(model._meta.pk_fields) - 1)) if model._meta.is_composite_pk else pk
+    row = model._base_manager.using(router.db_for_write(model)).filter(pk=key).first()
     # A key can also name another database or tenant, whose row this isn't.
     if row is None or (pk != text and build_row_keys(text)[0] not in build_row_keys(row)):
         raise InvalidOption(f"there is no {model._meta.label} {quoted(text)} here")

@@ -12,7 +12,9 @@ from django_durable.core.cron_lines import read_cron
 from django_durable.core.instants import time_zone
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_optional_duration, invalid
+from django_durable.declarations.placement import check_not_wrapped
 from django_durable.declarations.registry import Call, WorkflowDeclaration, workflows
+from django_durable.declarations.sources import Source
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.workflows.runtime.context import enclosing_workflow
@@ -35,8 +37,8 @@ class DeclaredSchedule:
 
     name: str
     target: Schedulable
-    origin: str  # the dotted path of `function`
-    function: Callable[..., Any]
+    origin: str  # the dotted path of the function
+    source: Source
     cron: str | None
     every: timedelta | None
     timezone: str
@@ -112,7 +114,7 @@ def schedule[S](
                 name=source.name if name is None else name,
                 target=starts,
                 origin=source.origin,
-                function=source.function,
+                source=Source(source.function),
                 cron=None if cron is None else read_cron(cron),
                 every=check_optional_duration("every", every),
                 timezone=get_default_timezone_name() if timezone is None else time_zone(timezone).key,
@@ -132,13 +134,15 @@ def _check_target(target: Any, call: Call) -> tuple[Schedulable, Any]:
     Return the object to enqueue, and one with its `name`, `origin` and `function`. Unlike a task's
     declaration, these are available while its module is still being imported.
     """
-    if hasattr(target, "as_scheduled"):
+    if hasattr(type(target), "as_scheduled"):
         task = target.as_scheduled(*call)
         return task, task
+    check_not_wrapped(target, "workflow")
     declaration = getattr(target, "declaration", None)
     if not isinstance(declaration, WorkflowDeclaration):
         raise TypeError(
-            f"@schedule must be placed above @workflow or a @task of DurableBackend, got {quoted(target)}"
+            f"@schedule must be placed directly above @workflow or a @task of DurableBackend, got "
+            f"{quoted(target)}. Any other decorator belongs below those, directly above the function."
         )
     declaration.check_call(*call)
     return target, declaration
@@ -147,12 +151,16 @@ def _check_target(target: Any, call: Call) -> tuple[Schedulable, Any]:
 def _add(new: DeclaredSchedule) -> None:
     """Register a schedule. A duplicate name is an error unless its module is being reloaded."""
     old = declared.get(new.name)
-    if old is not None and (old.function is new.function or old.origin != new.origin):
+    if old is not None and (old.origin != new.origin or _is_repeated(old.source, new.source)):
         raise DuplicateDeclaration(
             f"two schedules have the name {new.name!r}: {old.origin} and {new.origin}. "
             'Rename one with @schedule(name="…").'
         )
     declared[new.name] = new
+
+
+def _is_repeated(old: Source, new: Source) -> bool:
+    return old.conflicts_with(new) or (old.function is new.function and not old.is_reloaded)
 
 
 @dataclass
@@ -169,6 +177,7 @@ def resolve_target(given: Any, call: Call) -> ScheduleTarget:
     Raise UnknownWorkflow for an unknown name. Raise TypeError for any other kind of object, or if the
     function doesn't accept the (args, kwargs) in `call`.
     """
+    check_not_wrapped(given, "workflow")
     found = workflows.get(given) if isinstance(given, str) else given
     if hasattr(found, "as_scheduled"):  # The keys of a task depend on its arguments.
         found = found.as_scheduled(*call)

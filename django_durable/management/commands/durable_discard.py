@@ -26,7 +26,6 @@ WORKER_IS_ALIVE = (
     "worker {worker} is alive in {database}, which may be production; nothing was changed. If this is a "
     "copy, stop its workers. A worker that was only copied with the data counts as alive until {time}."
 )
-NO_TERMINAL = "there is no terminal to ask for confirmation; pass --noinput, or --dry-run to see the counts"
 
 
 class Command(DurableCommand):
@@ -48,8 +47,6 @@ class Command(DurableCommand):
                 self.stdout.write(f"Would {_describe_plan(alias)}.")
             return
         if options["interactive"]:
-            if not self.can_ask(options):
-                raise CommandError(NO_TERMINAL)
             plans = [f"This will IRREVERSIBLY {_describe_plan(alias)}." for alias in aliases]
             self.confirm("\n".join([*plans, "Is this a copy, and do you want to continue?"]), options)
             _check_no_workers(aliases)
