@@ -490,7 +490,8 @@ class WorkflowDeclaration(FunctionDeclaration):
                 self.check_literal_key(name, key)
 
     def check_literal_key(self, option: str, key: object) -> None:
-        check_not_template(option, str(key), [each.name for each in self.list_parameters()], self.name)
+        if isinstance(key, str):
+            check_not_template(option, key, [each.name for each in self.list_parameters()], self.name)
 
     def fill_options(self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Options:
         """Return the options for one run, completed from the arguments of the call.

@@ -1,13 +1,17 @@
 """Fills in templates such as "user:{user_id}" from the arguments of a call."""
 
+import re
 from collections.abc import Mapping, Sequence
+from decimal import Decimal
 from string import Formatter
 from typing import Any
 
 from django.db.models import Model, QuerySet
 
-from django_durable.exceptions import InvalidOption
+from django_durable.core.conf import settings
+from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.payloads.instance_search import find_instances
+from django_durable.payloads.values import check_size
 
 NAMES_INSTANCE = (
     "the key {{{0}}} would be the text of a model instance, which can change or be the same for two rows. "
@@ -18,10 +22,21 @@ NAMES_INSTANCE = (
 class KeyFormatter(Formatter):
     def get_field(self, field_name: str, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
         value, argument = super().get_field(field_name, args, kwargs)
+        check_size(value, f"the key {{{field_name}}}", settings().max_payload)
         # isinstance() sees through a lazy object such as `request.user`.
         if find_instances([value]) or isinstance(value, Model | QuerySet):
             raise InvalidOption(NAMES_INSTANCE.format(field_name))
         return value, argument
+
+    def format_field(self, value: Any, format_spec: str) -> Any:
+        lengths = [float(digits) for digits in re.findall(r"\d+", format_spec)]  # the width and the precision
+        if isinstance(value, Decimal) and format_spec:  # Its exponent may be written out as zeros.
+            lengths.append(abs(value.adjusted()))
+        if max(lengths, default=0) > settings().max_payload:
+            raise InvalidIdentifier(
+                "key", f"would be millions of characters long in the format {format_spec:.40}"
+            )
+        return super().format_field(value, format_spec)
 
 
 def fill_template(template: str, arguments: Mapping[str, Any]) -> str:

@@ -17,7 +17,7 @@ from pathlib import Path
 import psycopg
 import pytest
 import yaml
-from django.core.management import CommandError, call_command, load_command_class
+from django.core.management import CommandError, load_command_class
 from django.db import connection, connections
 from packaging.requirements import Requirement
 
@@ -41,6 +41,7 @@ from tests.docs.blocks import NOT_RUN, blocks, commands, commands_to_run
 from tests.docs.project_files import PROGRAMS, PYTHONPATH, write_file
 from tests.factories import WorkflowFactory
 from tests.meta.tree import ROOT
+from tests.support.commands import call_confirmed
 from tests.system import simulation
 from tests.system.simulation.__main__ import parse_arguments as simulation_arguments
 from tests.testapp.workflows import echo
@@ -65,7 +66,7 @@ def manage(line):
     script, *arguments = words_of(line)
     assert script == "manage.py"
     with redirect_stdout(StringIO()) as output:
-        call_command(*arguments)
+        call_confirmed(*arguments)
     if file:
         Path(file).write_text(output.getvalue())
     return "" if file else output.getvalue()
@@ -239,7 +240,7 @@ def test_the_documented_command_explains_why_a_run_has_not_started():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_the_commands_in_the_incidents_guide_work():
+def test_the_commands_in_the_incidents_guide_work(monkeypatch):
     outage = [ConnectionError()]
 
     @step
@@ -263,7 +264,8 @@ def test_the_commands_in_the_incidents_guide_work():
             with pytest.raises(CommandError, match="worker"):  # none is running
                 manage(line)
         elif line.endswith("durable_discard"):
-            with pytest.raises(CommandError, match="--noinput"):  # There is no terminal.
+            monkeypatch.setattr("sys.stdin", StringIO())
+            with pytest.raises(CommandError, match="--noinput"):  # Nobody answers.
                 manage(line)
         else:
             manage(line)

@@ -7,7 +7,7 @@ from io import StringIO
 from uuid import UUID
 
 import pytest
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError
 from django.utils import timezone
 
 from django_durable import Status, control, enqueue_by_name, workflow
@@ -19,6 +19,7 @@ from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.testing import drain
 from tests.admin.runs import PARKED, altered, back_off, claim, run_in
 from tests.factories import ExecutorFactory, QueueFactory
+from tests.support.commands import call_confirmed
 from tests.support.worker_jobs import execute_claimed
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
@@ -32,7 +33,7 @@ BankError = type("Declined", (Exception,), {"__module__": "bank"})
 
 def command(line):
     out = StringIO()
-    call_command("durable_runs", *shlex.split(line), stdout=out, stderr=StringIO())
+    call_confirmed("durable_runs", *shlex.split(line), stdout=out, stderr=StringIO())
     return out.getvalue()
 
 

@@ -24,11 +24,6 @@ from tests.support.worker_jobs import claim_ready, execute_claimed, queue_delaye
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
-class Terminal(StringIO):
-    def isatty(self):
-        return True
-
-
 def accept(run):
     assert control.accept_arguments(run) == [run.id]
     drain()
@@ -181,13 +176,16 @@ def test_a_run_is_accepted_while_a_worker_queues_it_or_tries_it_again():
 @pytest.mark.parametrize("answer", ["y", "n"])
 def test_the_command_asks_first_and_says_that_the_step_is_not_repeated(monkeypatch, answer):
     (run,) = stop_at_changed_arguments()
-    monkeypatch.setattr("sys.stdin", Terminal(f"{answer}\n"))
-    monkeypatch.setattr("django_durable.management.base.DurableCommand.can_ask", lambda *_: True)
+    monkeypatch.setattr("sys.stdin", StringIO(f"{answer}\n"))
     if answer == "y":
-        assert re.search("won't execute again.*of 1 run.*1 accepted", command("accept", run.id), re.DOTALL)
+        assert re.search(
+            "won't execute again.*of 1 run.*1 accepted",
+            command("accept", run.id, interactive=True),
+            re.DOTALL,
+        )
     else:
         with pytest.raises(CommandError, match="aborted"):
-            command("accept", run.id)
+            command("accept", run.id, interactive=True)
     drain()
     assert run.status == (Status.SUCCEEDED if answer == "y" else Status.DELAYED)
 

@@ -14,7 +14,6 @@ from django_durable import Status, control, recv, schedule, step, workflow
 from django_durable.core.headers import BACKFILL_HEADER
 from django_durable.core.states import PARKED
 from django_durable.health.invariants import violations
-from django_durable.management.commands.durable_discard import Command
 from django_durable.models import Schedule, WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.factories import ExecutorFactory
@@ -151,7 +150,8 @@ def test_a_dry_run_of_durable_discard_names_the_database_and_changes_nothing():
     assert drain() == 1
 
 
-def test_durable_discard_requires_noinput_without_a_terminal():
+def test_durable_discard_requires_noinput_without_an_answer(monkeypatch):
+    monkeypatch.setattr(sys, "stdin", StringIO())
     echo.enqueue(1)
     with pytest.raises(CommandError, match="--noinput"):
         discard()
@@ -171,14 +171,13 @@ def test_durable_discard_is_refused_while_any_worker_has_a_lease():
 
 
 @pytest.mark.parametrize(("answer", "worker_starts"), [("yes", False), ("", False), ("yes", True)])
-def test_durable_discard_asks_for_confirmation_at_a_terminal(monkeypatch, capsys, answer, worker_starts):
+def test_durable_discard_asks_for_confirmation(monkeypatch, capsys, answer, worker_starts):
     class Terminal:
         def readline(self):
             if worker_starts:
                 ExecutorFactory.create()
             return f"{answer}\n"
 
-    monkeypatch.setattr(Command, "_has_terminal", True)
     monkeypatch.setattr(sys, "stdin", Terminal())
     echo.enqueue(1)
     if answer and not worker_starts:

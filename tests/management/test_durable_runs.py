@@ -205,11 +205,11 @@ def test_a_command_that_repeats_steps_asks_first(bill, monkeypatch, verb, option
     run = bill.enqueue(1)
     drain()
     monkeypatch.setattr("sys.stdin", StringIO("n\ny\n"))
-    monkeypatch.setattr("django_durable.management.base.DurableCommand.can_ask", lambda *_: True)
     with pytest.raises(CommandError, match="aborted"):
-        command(verb, "--name", "shop.bill", option, "1")
+        command(verb, "--name", "shop.bill", option, "1", interactive=True)
     assert (WorkflowStatus.objects.count(), run.status) == (1, Status.SUCCEEDED)
-    assert re.search(r"twice.* 1 run \w+ step 1\?", command(verb, "--name", "shop.bill", option, "1"))
+    said = command(verb, "--name", "shop.bill", option, "1", interactive=True)
+    assert re.search(r"twice.* 1 run \w+ step 1\?", said)
     assert WorkflowStatus.objects.filter(status=Status.QUEUED).count() == 1
 
 

@@ -13,13 +13,14 @@ from django_durable.models import Schedule, WorkflowStatus
 from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler
 from django_durable.testing import drain
+from tests.support.commands import call_confirmed
 
 pytestmark = pytest.mark.django_db
 
 
 def command(*arguments):
     out = StringIO()
-    call_command("durable_schedules", *arguments, stdout=out, stderr=out)
+    call_confirmed("durable_schedules", *arguments, stdout=out, stderr=out)
     return out.getvalue()
 
 

@@ -1,7 +1,6 @@
 """The commands `durable_status`, `durable_enqueue`, `durable_prune` and `durable_queues`."""
 
 import json
-import os
 import sys
 from argparse import ArgumentTypeError
 from contextlib import suppress
@@ -22,13 +21,14 @@ from django_durable.testing import drain
 from django_durable.workflows.calls.handle import Handle
 from tests.admin.runs import PARKED, altered, run_in
 from tests.factories import ExecutorFactory, QueueFactory
+from tests.support.commands import call_confirmed
 
 pytestmark = pytest.mark.django_db
 
 
 def command(name, *arguments):
     out = StringIO()
-    call_command(name, *arguments, stdout=out, stderr=out)
+    call_confirmed(name, *arguments, stdout=out, stderr=out)
     return out.getvalue()
 
 
@@ -238,16 +238,13 @@ def test_queues_are_listed_paused_and_resumed(add):
 
 @pytest.fixture
 def shell(monkeypatch, capsys):
-    """Run a command line and return its stderr. `typed` is entered at a terminal; None means no terminal."""
+    """Run a command line and return its stderr. `typed` is its input, which None closes."""
     monkeypatch.setattr("django.core.management.base.connections.close_all", lambda: None)
 
     def run(line, typed):
-        keyboard, terminal = os.openpty()
-        os.write(keyboard, (typed or "").encode())
-        with open(terminal) as tty, suppress(SystemExit):
-            monkeypatch.setattr(sys, "stdin", StringIO() if typed is None else tty)
+        monkeypatch.setattr(sys, "stdin", None if typed is None else StringIO(typed))
+        with suppress(SystemExit):
             load_command_class("django_durable", line.split()[0]).run_from_argv(["manage.py", *line.split()])
-        os.close(keyboard)
         return capsys.readouterr().err
 
     return run
@@ -266,14 +263,13 @@ def shell(monkeypatch, capsys):
     [
         ("", "y\n", True, True),
         ("", "\n", True, False),
-        ("", "\x04", True, False),
+        ("", "n\n", True, False),
+        ("", "", True, False),
         ("--noinput", "", False, True),
-        ("", None, False, True),
+        ("", None, True, False),
     ],
 )
-def test_a_destructive_command_asks_for_confirmation_only_at_a_terminal(
-    add, shell, line, model, option, typed, asks, deletes
-):
+def test_a_destructive_command_needs_a_yes_or_noinput(add, shell, line, model, option, typed, asks, deletes):
     schedules.set("hourly", add, every=3600, args=[1])
     altered(run_in(), completed_at=timezone.now() - timedelta(hours=1))
     said = shell(f"{line} {option}", typed)

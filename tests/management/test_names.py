@@ -3,7 +3,7 @@
 from io import StringIO
 
 import pytest
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError
 from django.db.models.functions import Now
 
 from django_durable import control, gather, step, workflow
@@ -12,6 +12,7 @@ from django_durable.models import Event, Queue, WorkflowStatus
 from django_durable.run_progress import progress_of
 from django_durable.tasks import task
 from django_durable.worker.options import parse_keywords
+from tests.support.commands import call_confirmed
 from tests.testapp.workflows import echo
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
@@ -27,7 +28,7 @@ def notify(number): ...
 
 def command(*arguments):
     output = StringIO()
-    call_command(*arguments, stdout=output, stderr=output)
+    call_confirmed(*arguments, stdout=output, stderr=output)
     return output.getvalue()
 
 

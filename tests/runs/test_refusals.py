@@ -5,7 +5,7 @@ from datetime import timedelta
 from io import StringIO
 
 import pytest
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError
 from django.db import transaction
 from django.urls import reverse
 from django.utils import timezone, translation
@@ -16,6 +16,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, fail_step, shift
 from tests.admin.runs import back_off, run_in
 from tests.factories import LimitFactory, QueueFactory
+from tests.support.commands import call_confirmed
 from tests.support.context import TENANT_HOOK, TenantHook, tenant
 from tests.support.follow_ups import prune, shop  # noqa: F401
 from tests.support.worker_jobs import claim_ready, enforce_deadlines, free_slot
@@ -34,7 +35,7 @@ def _store(shop):  # noqa: F811
 
 def command(*arguments):
     output = StringIO()
-    call_command("durable_runs", *arguments, stdout=output, stderr=output)
+    call_confirmed("durable_runs", *arguments, stdout=output, stderr=output)
     return output.getvalue()
 
 

@@ -17,15 +17,22 @@ def list_commands():
     return parsers
 
 
+def call_confirmed(name, *arguments, **options):
+    """Call a command, with --noinput if it may ask a question."""
+    if name in ("durable_prune", "durable_runs", "durable_schedules"):
+        options["interactive"] = False
+    call_command(name, *arguments, **options)
+
+
 def durable_limits(*arguments, stdout=None):
     out = stdout or StringIO()
     call_command("durable_limits", *arguments, stdout=out)
     return out.getvalue()
 
 
-def command(*arguments):
+def command(*arguments, interactive=False):
     out = StringIO()
-    call_command("durable_runs", *arguments, stdout=out, stderr=out)
+    call_command("durable_runs", *arguments, interactive=interactive, stdout=out, stderr=out)
     return out.getvalue()
 
 

@@ -19,7 +19,6 @@ from django_durable import (
     workflow,
 )
 from django_durable.exceptions import Fail, Snooze, TaskInterrupted, TransitionRefused
-from django_durable.management.base import DurableCommand
 from django_durable.models import Queue
 from django_durable.runs.ownership import Witnesses
 from django_durable.testing import advance, drain
@@ -212,9 +211,8 @@ def test_the_terminal_warns_that_a_task_starts_again_when_it_asks_whether_to_res
     run = enqueue_as("ordinary", Work())
     run.cancel()
     control.pause("default")
-    monkeypatch.setattr(DurableCommand, "_has_terminal", True)
     monkeypatch.setattr("sys.stdin", StringIO("y\n"))
-    assert "first line" in command("resume", "--queue=default").partition("[y/N]")[0]
+    assert "first line" in command("resume", "--queue=default", interactive=True).partition("[y/N]")[0]
     assert run.status == Status.QUEUED
 
 

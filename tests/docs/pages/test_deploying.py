@@ -3,13 +3,13 @@
 from datetime import timedelta
 
 import pytest
-from django.core.management import call_command
 from django.db.models.functions import Now
 
 from django_durable.core.states import Status
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.factories import ExecutorFactory, WorkflowFactory
+from tests.support.commands import call_confirmed
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.slow
@@ -27,7 +27,7 @@ def test_failures_are_kept_for_longer_than_successes(page, settings):
     WorkflowFactory(status=Status.FAILED)
     for days, kept in ((6, {Status.SUCCEEDED, Status.FAILED}), (2, {Status.FAILED}), (23, set())):
         shift(timedelta(days=days))
-        call_command("durable_prune")
+        call_confirmed("durable_prune")
         assert {run.status for run in WorkflowStatus.objects.all()} == kept
 
 

@@ -2,10 +2,10 @@ from datetime import timedelta
 from io import StringIO
 
 import pytest
-from django.core.management import call_command
 
 from django_durable import Status, control, workflow
 from django_durable.testing import drain, shift
+from tests.support.commands import call_confirmed
 
 pytestmark = pytest.mark.slow
 
@@ -23,5 +23,5 @@ def test_each_status_has_its_own_retention_and_one_without_any_is_kept_forever(d
     drain()
     for days, kept in [(8, {Status.FAILED, Status.CANCELLED}), (23, {Status.CANCELLED})]:
         shift(timedelta(days=days))
-        call_command("durable_prune", stdout=StringIO())
+        call_confirmed("durable_prune", stdout=StringIO())
         assert set(control.counts()) == kept

@@ -146,7 +146,7 @@ def test_an_interrupted_task_fails_and_can_be_retried_manually(shop, server, sta
     assert shop.count_starts()["held"] == 1
 
     shop.write("go", "")
-    shop.manage("durable_runs", "retry", "held")
+    shop.manage("durable_runs", "retry", "held", "--noinput")
     worker.until(lambda: statuses()["held"] == "SUCCESS")
     assert shop.count_starts()["held"] == 2
 
@@ -177,7 +177,7 @@ def test_a_task_that_was_interrupted_under_one_release_is_not_repeated_by_the_ot
     worker.until(lambda: statuses() == {"held": "ERROR", "queued": "SUCCESS"})
     assert shop.count_starts() == {"held": 1, "queued": 1}
 
-    shop.manage("durable_runs", "retry", "held")
+    shop.manage("durable_runs", "retry", "held", "--noinput")
     worker.until(lambda: statuses()["held"] == "SUCCESS")
 
 

@@ -9,11 +9,12 @@ from contextlib import suppress
 from io import StringIO
 
 import psutil
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError
 from django.db import connection
 
 from django_durable import Status
 from django_durable.models import Executor, WorkflowStatus
+from tests.support.commands import call_confirmed
 from tests.support.waiting import StillFalse, until
 from tests.system.features_under_events import ledger, workflows
 from tests.system.features_under_events.features import FEATURES
@@ -34,7 +35,7 @@ def manage(*arguments):
     """Call a management command, and return its output or its error."""
     output = StringIO()
     try:
-        call_command(*arguments, stdout=output, stderr=output)
+        call_confirmed(*arguments, stdout=output, stderr=output)
     except CommandError as error:
         return str(error)
     return output.getvalue()

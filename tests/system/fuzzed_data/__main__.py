@@ -30,7 +30,7 @@ import django
 os.environ["DJANGO_SETTINGS_MODULE"] = "tests.settings"
 django.setup()
 
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError
 from django.db import transaction
 
 from django_durable import send, set_event, step, workflow
@@ -41,6 +41,7 @@ from django_durable.exceptions import InvalidOption, PayloadUnreadable, Referenc
 from django_durable.payloads import errors, serializer
 from django_durable.payloads.error_state import MAX_REGISTERED
 from django_durable.testing import drain
+from tests.support.commands import call_confirmed
 from tests.system.fuzzed_data import graphs, watch
 from tests.system.fuzzed_data.inputs import TEXTS, Inputs, loaded_classes
 
@@ -95,7 +96,7 @@ def read_cron(given):
 
 def command(*arguments):
     out = io.StringIO()
-    call_command("durable_runs", *arguments, stdout=out)
+    call_confirmed("durable_runs", *arguments, stdout=out)
     return out.getvalue()
 
 

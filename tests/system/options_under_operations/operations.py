@@ -11,7 +11,6 @@ from typing import NamedTuple
 
 from asgiref.sync import async_to_sync
 from django.contrib.auth.models import User
-from django.core.management import call_command
 from django.db import connection
 from django.test import Client
 from django.utils import timezone
@@ -33,6 +32,7 @@ from django_durable.runs.commands import end_back_off
 from django_durable.schedules.sync import sync
 from django_durable.testing import shift
 from django_durable.workflows.runtime.context import enclosing_workflow
+from tests.support.commands import call_confirmed
 from tests.support.crashes import die
 from tests.support.worker_jobs import fire_schedules, release
 from tests.system.options_under_operations.case import (
@@ -91,7 +91,7 @@ def operation(**facts):
 
 def manage(*arguments):
     output = StringIO()
-    call_command(*arguments, stdout=output, stderr=output)
+    call_confirmed(*arguments, stdout=output, stderr=output)
     return output.getvalue()
 
 

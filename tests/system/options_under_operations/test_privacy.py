@@ -14,7 +14,7 @@ import pytest
 from cryptography.fernet import Fernet
 from django.apps import apps
 from django.contrib import admin
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError
 from django.db import connection, transaction
 from django.urls import reverse
 
@@ -22,7 +22,7 @@ from django_durable.admin.runs.actions import COMMANDS
 from django_durable.erasure import erase
 from django_durable.models import WorkflowStatus
 from django_durable.run_logs import RunLogHandler
-from tests.support.commands import list_commands
+from tests.support.commands import call_confirmed, list_commands
 from tests.support.context import TENANT_HOOK
 from tests.testapp.models import Customer
 
@@ -133,7 +133,7 @@ def call(line):
     output = StringIO()
     with transaction.atomic():
         try:
-            call_command(*line, stdout=output, stderr=output, verbosity=3)
+            call_confirmed(*line, stdout=output, stderr=output, verbosity=3)
         except CommandError as error:
             if str(error).startswith("Error: "):  # The parser has rejected the line, so extend ARGUMENTS.
                 raise

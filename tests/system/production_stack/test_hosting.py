@@ -243,7 +243,7 @@ def test_a_refused_run_can_be_cancelled(shop, postgres, project):
     )
     odd = shop.enqueue("sell")
     worker = project.worker().says("refuses a write")
-    project.manage("durable_runs", "cancel", odd)
+    project.manage("durable_runs", "cancel", odd, "--noinput")
     worker.until(lambda: shop.notes == ["charge", "refund"])
     worker.until(lambda: odd not in shop.list_problems())
 
@@ -300,7 +300,7 @@ def test_a_run_that_fails_during_a_repack_can_be_undone_later(shop, postgres, pr
         project.manage("run_queues", "--burst")
     outage.unlink()
     undo = postgres.value("SELECT id FROM durable_workflow_status WHERE name = 'django_durable.undo'")
-    project.manage("durable_runs", "retry", undo)
+    project.manage("durable_runs", "retry", undo, "--noinput")
     project.manage("run_queues", "--burst")
     assert shop.notes == ["charge", "refund"]
 

@@ -6,7 +6,7 @@ from threading import Barrier
 
 import pytest
 from django.core.checks import run_checks
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError
 from django.db import OperationalError, connections
 from django.utils import timezone
 
@@ -18,6 +18,7 @@ from django_durable.views import MetricsView
 from django_durable.worker import inline
 from tests.factories import ExecutorFactory
 from tests.support.billing import deploy  # noqa: F401
+from tests.support.commands import call_confirmed
 from tests.support.worker_jobs import fire_schedules
 from tests.system.several_databases.project import SETTING, async_parent, double, parent
 
@@ -28,7 +29,7 @@ committed = pytest.mark.django_db(databases=BOTH, transaction=True)
 
 def manage(*arguments):
     out = StringIO()
-    call_command(*arguments, stdout=out)
+    call_confirmed(*arguments, stdout=out)
     return out.getvalue()
 
 

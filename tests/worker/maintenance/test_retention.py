@@ -14,6 +14,7 @@ from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.worker.maintenance.retention import Pruner
 from django_durable.worker.services.maintenance import PRUNE_INTERVAL, Prune
 from tests.factories import StepFactory, WorkflowFactory
+from tests.support.commands import call_confirmed
 from tests.testapp.workflows import echo
 
 DAY = 86_400.0
@@ -147,7 +148,7 @@ def build_chain(*statuses, parent=None):
 
 def prune(*options):
     """Run durable_prune, check that it deletes as many runs as it lists, and return the ids of the others."""
-    call_command("durable_prune", "--older-than=7d", *options, stdout=(out := StringIO()))
+    call_confirmed("durable_prune", "--older-than=7d", *options, stdout=(out := StringIO()))
     *listed, deleted = (int(line.split()[0]) for line in out.getvalue().splitlines())
     assert sum(listed) == deleted
     return set(WorkflowStatus.objects.values_list("id", flat=True))
