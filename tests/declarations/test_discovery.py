@@ -2,9 +2,9 @@
 
 import sys
 import traceback
+from io import StringIO
 
 import pytest
-from django.apps import AppConfig, apps
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management import call_command
 from django.core.management.sql import emit_post_migrate_signal
@@ -13,36 +13,11 @@ from django_durable import schedule, workflow
 from django_durable.declarations import discovery
 from django_durable.declarations.registry import workflows
 from django_durable.models import Schedule
+from django_durable.schedules.declare import declared
 from django_durable.signals import code_loaded
 
 USES_PACKAGE = "from django_durable import workflow\n"
 DECLARES = "@workflow(name='bakery.bake')\ndef bake(): ...\n"
-
-
-@pytest.fixture
-def start(tmp_path, monkeypatch, settings):
-    """Return a function that installs an app with the given modules, as django.setup() would."""
-    package = tmp_path / "bakery"
-    package.mkdir()
-    monkeypatch.syspath_prepend(tmp_path)
-    monkeypatch.setattr(discovery, "_postponed", set())
-    monkeypatch.setattr(discovery, "_required", [])
-
-    def start(**modules):
-        for name, text in {"__init__": "", "urls": "urlpatterns = []", **modules}.items():
-            (package / f"{name}.py").write_text(text)
-        settings.ROOT_URLCONF = "bakery.urls"
-        config = AppConfig.create("bakery")
-        monkeypatch.setitem(apps.app_configs, "bakery", config)
-        config.apps = apps
-        config.import_models()
-        discovery.import_early()
-
-    yield start
-    if "bakery.bake" in workflows:
-        workflows.remove(workflows.get("bakery.bake"))
-    for name in [name for name in sys.modules if name.startswith("bakery")]:
-        del sys.modules[name]
 
 
 @pytest.mark.parametrize("module", ["workflows", "tasks"])
@@ -121,3 +96,35 @@ def test_migrate_stores_a_schedule_that_a_receiver_of_code_loaded_declares():
     code_loaded.connect(declare)
     emit_post_migrate_signal(0, False, "default")
     assert Schedule.objects.filter(name="mornings").exists()
+
+
+@pytest.mark.parametrize("module", ["tasks/reports", "tasks/daily/reports", "workflows/a/b/__init__"])
+def test_the_submodules_of_a_package_are_imported(start, module):
+    start(**{"tasks/__init__": "", module: USES_PACKAGE + DECLARES})
+    assert f"bakery.{module}".replace("/", ".").removesuffix(".__init__") in sys.modules
+
+
+def test_a_submodule_that_does_not_name_the_package_is_imported_for_a_worker(start):
+    start(**{"tasks/base": USES_PACKAGE, "tasks/bread": f"from .base import workflow\n{DECLARES}"})
+    discovery.import_all()
+    assert "bakery.tasks.bread" in sys.modules
+
+
+def test_the_tests_and_the_script_of_a_package_are_not_imported(start):
+    skipped = dict.fromkeys(["tasks/__main__", "tasks/conftest", "tasks/tests/test_bread"], USES_PACKAGE)
+    start(**{"tasks/__init__": "", **skipped})
+    discovery.import_all()
+    assert [name for name in sys.modules if name.startswith("bakery.tasks")] == ["bakery.tasks"]
+
+
+@pytest.mark.django_db
+def test_migrate_names_each_schedule_that_it_deletes():
+    bake = workflow(name="bakery.bake")(lambda: None)
+    for name in ("mornings", "evenings"):
+        schedule(name=name, cron="0 4 * * *")(bake)
+    emit_post_migrate_signal(0, False, "default")
+    del declared["mornings"]
+    emit_post_migrate_signal(1, False, "default", stdout=(output := StringIO()))
+    assert "Deleted the schedule 'mornings'" in output.getvalue()
+    assert "evenings" not in output.getvalue()
+    assert not Schedule.objects.filter(name="mornings").exists()

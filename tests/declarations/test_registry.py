@@ -15,6 +15,7 @@ class Declared(NamedTuple):
     name: str
     aliases: tuple[str, ...] = ()
     origin: str = "shop.workflows.fulfil"
+    source: None = None
 
 
 @pytest.fixture

@@ -10,8 +10,10 @@ from typing import TYPE_CHECKING, Literal, NotRequired, TypedDict
 from uuid import UUID
 
 import pytest
+from django.apps import apps
 from django.contrib.auth.models import Group
 from django.core.management import CommandError, call_command
+from django.db import connection, models
 from django.db.models import Model
 
 from django_durable import workflow
@@ -197,3 +199,23 @@ def test_the_error_for_a_date_offers_nothing_that_would_be_refused_too(argument)
     with pytest.raises(CommandError) as refusal:
         enqueue(argument)
     assert "ago" not in str(refusal.value)
+
+
+@pytest.fixture
+def seat():
+    columns = {"row": models.IntegerField(), "letter": models.TextField()}
+    meta = type("Meta", (), {"app_label": "testapp"})
+    key = models.CompositePrimaryKey(*columns)
+    model = type("Seat", (Model,), {"__module__": __name__, "Meta": meta, "pk": key, **columns})
+    with connection.schema_editor() as editor:
+        editor.create_model(model)
+    yield model.objects.create(row=1, letter="A,B")
+    del apps.all_models["testapp"]["seat"]
+    apps.clear_cache()
+
+
+def test_a_composite_key_has_commas_between_its_parts(seat):
+    assert enqueue("row=testapp.seat:1,A,B") == seat
+    for wrong in ("1", "1,C", "A,1"):
+        with pytest.raises(CommandError, match="argument row"):
+            enqueue(f"row=testapp.seat:{wrong}")

@@ -226,6 +226,7 @@ def test_the_maximum_nesting_depth_round_trips_and_deeper_nesting_is_rejected():
 
 def test_a_value_with_too_many_items_is_rejected_even_if_they_are_all_the_same_object(monkeypatch):
     monkeypatch.setattr("django_durable.payloads.values.MAX_VALUES", 20_000)
+    monkeypatch.setattr("django_durable.payloads.values.SMALL", 20_000)
     tangle: list[object] = []
     for _ in range(60):
         tangle = [tangle, tangle]

@@ -26,6 +26,7 @@ from django_durable import (
     step,
     workflow,
 )
+from django_durable.checks import check_cascades
 from django_durable.exceptions import InvalidOption, TransitionRefused
 from django_durable.models import WorkflowStatus
 from django_durable.runs.headers import read_keep
@@ -264,6 +265,20 @@ def test_an_invalid_about_or_on_delete_option_is_rejected_at_declaration(order):
             workflow(about=about)(lambda order: None)
     with pytest.raises(InvalidOption, match="on_delete"):
         Runs(on_delete=models.CASCADE)
+
+
+@isolate_apps("tests.testapp")
+def test_a_check_names_each_key_through_which_the_database_would_delete_a_linked_row(monkeypatch):
+    def create_model(name, **fields):
+        meta = type("Meta", (), {"app_label": "testapp"})
+        return type(name, (models.Model,), {"__module__": __name__, "Meta": meta, **fields})
+
+    owner = create_model("Owner", parent=models.ForeignKey("self", models.DB_CASCADE))
+    plan = create_model("Plan", owner=models.ForeignKey(owner, models.DB_CASCADE), runs=Runs())
+    create_model("Seat", plan=models.ForeignKey(plan, models.CASCADE), runs=Runs(on_delete="cancel"))
+    create_model("Note", plan=models.ForeignKey(plan, models.DB_SET_NULL), runs=Runs(on_delete="cancel"))
+    monkeypatch.setattr("django_durable.checks.apps", owner._meta.apps)
+    assert [str(each.obj) for each in check_cascades()] == ["testapp.Plan.owner", "testapp.Owner.parent"]
 
 
 @isolate_apps("tests.testapp")

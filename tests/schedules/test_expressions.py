@@ -68,6 +68,8 @@ def test_ordinary_expressions_with_the_seconds_first_are_accepted(expression):
         ("0 9 * * 1 0", "ambiguous"),
         ("* * * * * 30", r"seconds come first, so you may mean '30 \* \* \* \* \*'"),
         ("0 9 * * mon 0", "seconds come first"),
+        ("0 12 * * ? *", r"EventBridge\. Drop the last field\.$"),
+        ("0 9 ? * mon-fri 2027", r"EventBridge\. Drop the last field\.$"),
         ("0 0 12 ? * 2", "Quartz"),
         ("0 0 12 ? * 6L", "Quartz"),
         ("CRON_TZ=Asia/Tokyo 0 9 * * *", "timezone='Asia/Tokyo'"),
