@@ -7,3 +7,4 @@ def undeclare(name: str) -> None:
     """Free the name for another function, if one has it."""
     for declaration in [each for each in workflows if each.name == name]:
         workflows.remove(declaration)
+        object.__setattr__(declaration, "source", None)  # Its callers now stand for those of the new code.

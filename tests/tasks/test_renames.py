@@ -68,7 +68,7 @@ def test_a_call_joins_the_run_that_waits_under_the_former_name(deploy, options, 
         key = key.pk  # A key can't be made from an instance.
     first = deploy("export", **options).enqueue(key)
     renamed = deploy("write_export", **options)
-    assert renamed.enqueue(key).id == first.id != renamed.enqueue(8).id
+    assert renamed.enqueue(key).id == first.id != renamed.enqueue(0).id
     drain(raise_errors=True)
     assert renamed.enqueue(key).id != first.id
 
