@@ -16,7 +16,7 @@ COMMANDS = [line.split()[2:] for line in commands_to_run("docs/developing/locall
 
 def manage(word):
     (arguments,) = (command for command in COMMANDS if word in command)
-    call_command(*arguments, "--noinput")
+    call_command(*arguments, *(["--noinput"] if word in ("durable_discard", "durable_prune") else []))
 
 
 @pytest.fixture
