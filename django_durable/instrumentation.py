@@ -8,11 +8,12 @@ import logging
 import sys
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, field
 from functools import cache
 from typing import Any
 
+lazy import sentry_sdk
 lazy from opentelemetry import context, propagate
 lazy from opentelemetry.propagate import inject
 
@@ -99,9 +100,26 @@ def use_sentry_scope(scope: Any) -> Iterator[None]:
     if scope is None or scope is get_sentry_scope():
         yield
         return
-    with sys.modules["sentry_sdk"].isolation_scope() as merged:
+    with sentry_sdk.isolation_scope() as merged:
         merged.update_from_scope(scope)
         yield
+
+
+@contextmanager
+def without_sentry_spans() -> Iterator[None]:
+    """Keep Sentry from sending each query as a trace, here and on the threads that the block starts.
+
+    Runs aren't affected, because each has its own context.
+    """
+    unsampled = getattr(sys.modules.get("sentry_sdk.traces"), "NoOpSpan", None)
+    with nullcontext() if unsampled is None else unsampled(scope=sentry_sdk.get_current_scope()):
+        yield
+
+
+def resume_sentry_spans() -> None:
+    """In a forked process, end the effect of the parent's `without_sentry_spans()`."""
+    if "sentry_sdk" in sys.modules:
+        sentry_sdk.get_current_scope().span = None
 
 
 def capture_trace() -> dict[str, str]:

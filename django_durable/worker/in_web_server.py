@@ -14,6 +14,7 @@ from django.db import connections
 from django_durable.core.own_threads import OwnThread
 from django_durable.database.connections import watch_connects
 from django_durable.database.reuse import close_all
+from django_durable.instrumentation import without_sentry_spans
 from django_durable.worker.options import parse_keywords
 from django_durable.worker.signals import StopRequests
 lazy from django_durable.worker.package import load_package
@@ -56,6 +57,7 @@ class BackgroundWorker:
         self._requests = StopRequests()
         create_worker = partial(Worker, self.options, self._requests)
 
+        @without_sentry_spans()
         def work(worker: Worker) -> None:
             watch_connects(connections[self.options.using])
             try:

@@ -12,8 +12,8 @@ sentry_logging = pytest.importorskip("sentry_sdk.integrations.logging")
 pytestmark = pytest.mark.django_db
 
 
-@pytest.fixture
-def events():
+@pytest.fixture(params=[None, logging.ERROR], ids=["alone", "with LoggingIntegration"])
+def events(request):
     found = []
 
     class Collected(sentry_sdk.transport.Transport):
@@ -24,10 +24,10 @@ def events():
     sentry_sdk.init(
         dsn="https://key@sentry.invalid/1",
         transport=Collected,
-        default_integrations=False,
+        default_integrations=False,  # They would patch this process. A test of the stack has the defaults.
         auto_enabling_integrations=False,
         auto_session_tracking=False,
-        integrations=[sentry_logging.LoggingIntegration(event_level=logging.ERROR)],
+        integrations=[sentry_logging.LoggingIntegration(event_level=request.param)] if request.param else [],
     )
     yield found
     sentry_sdk.get_client().close(timeout=0)
@@ -51,3 +51,4 @@ def test_a_failed_run_creates_one_sentry_event_with_its_traceback(events):
     frames = [frame for error in raised for frame in error["stacktrace"]["frames"]]
     assert {"pay", "charge"} <= {frame["function"] for frame in frames}
     assert event["extra"]["workflow_id"] == run.id
+    assert not any("vars" in frame for frame in frames)
