@@ -6,7 +6,6 @@ soon as they can.
 
 import logging
 import os
-import threading
 import time
 from collections.abc import Callable, Iterator
 from concurrent import futures
@@ -14,16 +13,14 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager
 from contextvars import copy_context
 from itertools import count
 from typing import Any
-from weakref import WeakKeyDictionary
 
 from django.db import connections
-from django.db.backends.base.base import BaseDatabaseWrapper
 lazy import psycopg
 
 from django_durable.core import compat
 from django_durable.core.own_threads import OwnThread
 from django_durable.core.retry import Backoff
-from django_durable.database.connections import discard, try_connecting
+from django_durable.database.connections import try_connecting
 from django_durable.database.errors import is_connection_shortage, is_pool_error
 from django_durable.exceptions.messages import first_line
 
@@ -37,7 +34,6 @@ WaitGuard = Callable[[], AbstractContextManager[Callable[[], None]]]
 logger = logging.getLogger("django_durable.outages")
 
 _waiting_since: dict[object, float] = {}  # an entry for each wait for a connection; times are monotonic
-_unkept: WeakKeyDictionary[BaseDatabaseWrapper, threading.Thread] = WeakKeyDictionary()  # with their threads
 
 
 @contextmanager
@@ -64,34 +60,8 @@ def get_oldest_request() -> float | None:
     return min(_waiting_since.copy().values(), default=None)
 
 
-def close_after_thread(connection: BaseDatabaseWrapper) -> None:
-    """Let `close_orphaned_connections()` close this thread's connection once the thread has ended."""
-    _unkept[connection] = threading.current_thread()
-
-
-def close_orphaned_connections() -> None:
-    """Close the connections of threads that have ended. An idle process might never garbage-collect them."""
-    for reference in _unkept.keyrefs():  # Unlike iteration, this is safe while other threads connect.
-        connection = reference()
-        if connection is None or connection.vendor != "postgresql":
-            continue
-        if connection.allow_thread_sharing or compat.has_used_server_cursor(connection):
-            continue  # Another thread may still use it.
-        if _unkept.get(connection) in threading.enumerate():
-            continue
-        ended_thread = _unkept.pop(connection, None)
-        if ended_thread is not None:  # Otherwise another thread is closing it.
-            connection.inc_thread_sharing()
-            discard(connection)
-
-
-def _forget_threads_in_fork() -> None:
-    _waiting_since.clear()
-    _unkept.clear()  # Their threads seem to have ended, but the parent process still uses them.
-
-
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_forget_threads_in_fork)
+    os.register_at_fork(after_in_child=_waiting_since.clear)
 
 
 class ConnectionWait(ExitStack):
@@ -119,7 +89,6 @@ class ConnectionWait(ExitStack):
             extra = {"event": "connection_wait", "database": self.using}
             logger.warning(SHORTAGE, self.using, reason, extra=extra)
         self._release_connections()  # This thread's other databases may share the limit.
-        close_orphaned_connections()
         self._check()  # This raises an exception if the waiting run has to stop.
 
 

@@ -12,6 +12,7 @@ from urllib.parse import parse_qs, quote, urlsplit
 import httpx2
 import pytest
 import requests
+from django.db import connection
 
 from django_durable import (
     Status,
@@ -227,13 +228,38 @@ def test_a_child_that_is_given_the_error_is_refused():
     assert_refused(start("dict", resume))
 
 
-def test_a_step_that_is_given_the_error_cannot_write_a_masked_value_to_a_row():
+def execute(sql, params):
+    with connection.cursor() as cursor:
+        cursor.execute(sql, params)
+
+
+SET_NAME = "UPDATE durable_workflow_status SET schedule_name = "
+QUERIES = {
+    "a bare mask": lambda token: WorkflowStatus.objects.update(schedule_name=token),
+    "a longer string": lambda token: WorkflowStatus.objects.update(schedule_name=f"/feed?t={token}"),
+    "JSON": lambda token: WorkflowStatus.objects.update(attributes={"next": [token]}),
+    "named parameters": lambda token: execute(f"{SET_NAME} %(name)s", {"name": f"t={token}"}),
+    "the SQL itself": lambda token: execute(f"{SET_NAME} '{token}'", None),
+}
+
+
+@pytest.mark.parametrize("query", QUERIES)
+def test_a_step_that_is_given_the_error_cannot_write_a_masked_value_to_a_row(query):
     @step(atomic=True)
     def remember(error):
-        WorkflowStatus.objects.update(schedule_name=error.details["page_token"])
+        QUERIES[query](error.details["page_token"])
 
     assert_refused(start("dict", remember), "in a query")
     assert WorkflowStatus.objects.get().schedule_name is None
+
+
+@pytest.mark.parametrize("kind", ERRORS)
+def test_a_step_that_is_given_the_error_can_write_its_message_to_a_row(kind):
+    @step(atomic=True)
+    def remember(error):
+        WorkflowStatus.objects.update(attributes={"failure": f"Failed: {error}", "repr": repr(error)})
+
+    assert start(kind, remember).status == Status.SUCCESS
 
 
 @pytest.mark.parametrize("kind", ERRORS)
