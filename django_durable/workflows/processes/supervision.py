@@ -4,8 +4,10 @@ The supervisor shares a socket with the worker, the lifeline. When the task proc
 worker's end of the lifeline closes, it kills the remaining processes and replies with an `Exit`.
 """
 
+import mmap
 import os
 import pickle
+import shutil
 import signal
 import socket
 import sys
@@ -18,6 +20,7 @@ from functools import partial
 from typing import NamedTuple
 lazy import ctypes
 
+from django_durable.core.observed_calls import after_calls
 from django_durable.core.os_signals import STOP_SIGNALS
 from django_durable.core.own_threads import OwnThread
 from django_durable.instrumentation import renew_sentry_transport
@@ -28,6 +31,8 @@ from django_durable.workflows.processes.process_tree import list_children, list_
 PR_SET_CHILD_SUBREAPER = 36  # from <linux/prctl.h>
 FASTEST_GROWTH = 4 << 30  # bytes per second. The closer the memory is to its limit, the sooner it's measured.
 MEASURING_SHARE = 0.05  # the most of a core that measuring may take
+GRACE = 1.0  # seconds that the programs of an ended task process have to exit before they are killed
+PATH_MAX = 4096
 
 
 class Exit(NamedTuple):
@@ -62,7 +67,8 @@ def supervise(lifeline: socket.socket, channel: socket.socket, logs: socket.sock
     """Fork a task process, wait for it to exit, kill its descendants, and report how it ended."""
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     _adopt_orphans()
-    child = fork_process(partial(main, channel, logs), closing=lifeline)
+    folder = mmap.mmap(-1, PATH_MAX)  # This memory is shared with the task process.
+    child = fork_process(partial(_serve, channel, logs, folder), closing=lifeline)
     channel.close()
     logs.close()
     out_of_memory = threading.Event()
@@ -70,11 +76,26 @@ def supervise(lifeline: socket.socket, channel: socket.socket, logs: socket.sock
     pid, status = os.wait()
     while pid != child:
         pid, status = os.wait()
+    _terminate_group(child)
     _kill_descendants(child, spare_daemons=status == 0)
+    if path := folder.read().rstrip(b"\0"):
+        shutil.rmtree(path, ignore_errors=True)
     was_signalled = not signal.sigpending().isdisjoint(STOP_SIGNALS)  # The fork server has blocked them.
     ended = Exit(os.waitstatus_to_exitcode(status), out_of_memory.is_set(), was_signalled)
     with suppress(ConnectionError):  # The worker is gone.
         lifeline.sendall(pickle.dumps(ended))
+
+
+def _serve(channel: socket.socket, logs: socket.socket, folder: mmap.mmap) -> None:
+    """Run the task process, and note the folder that `multiprocessing` removes only at a normal exit."""
+    pid = os.getpid()
+
+    def note_folder(_: object, path: str | bytes) -> None:
+        if os.getpid() == pid and os.path.basename(encoded := os.fsencode(path)).startswith(b"pymp-"):
+            folder[:] = encoded.ljust(PATH_MAX, b"\0")
+
+    after_calls("tempfile:mkdtemp", note_folder)
+    main(channel, logs)
 
 
 def _adopt_orphans() -> None:
@@ -106,6 +127,22 @@ def _guard(lifeline: socket.socket, child: int, out_of_memory: threading.Event) 
             pause = max(time_to_limit, measuring_time / MEASURING_SHARE)
     with suppress(ProcessLookupError):
         os.kill(child, signal.SIGKILL)
+
+
+def _terminate_group(child: int) -> None:
+    """Ask the processes in the group of `child` to exit, and wait briefly until they have.
+
+    The resource tracker of `multiprocessing` outlives the others, and then removes their semaphores.
+    """
+    deadline = time.monotonic() + GRACE
+    with suppress(ProcessLookupError, PermissionError):
+        os.killpg(child, signal.SIGTERM)
+        while time.monotonic() < deadline:
+            time.sleep(0.002)
+            with suppress(ChildProcessError):
+                while os.waitpid(-child, os.WNOHANG)[0]:
+                    pass
+            os.killpg(child, 0)  # This raises once the group is empty.
 
 
 def _kill_descendants(child: int, *, spare_daemons: bool) -> None:

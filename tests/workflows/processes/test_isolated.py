@@ -12,6 +12,7 @@ import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import nullcontext
 from datetime import date
 from pathlib import Path
 from types import SimpleNamespace
@@ -639,3 +640,24 @@ def test_a_run_is_deferred_if_the_isolated_process_cannot_load_its_code(run, mon
     shift(3600)
     burst()
     assert handle.result() == "converted"
+
+
+@step(isolated=True, timeout=10)
+def uses_a_process_pool(report, seconds):
+    pool = multiprocessing.get_context("forkserver").Pool(1)
+    pool.apply(abs, [1])
+    semaphore = multiprocessing.get_context("forkserver").Semaphore()
+    Path(report).write_text(
+        f"{multiprocessing.util.get_temp_dir()}\n/dev/shm/sem.{semaphore._semlock.name[1:]}"
+    )
+    assert all(map(os.path.exists, Path(report).read_text().splitlines()))
+    time.sleep(seconds)
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux shows semaphores as files")
+@pytest.mark.parametrize("times_out", [False, True], ids=["returns", "times out"])
+def test_a_process_pool_leaves_no_folder_and_no_semaphore(tmp_path, times_out):
+    report = tmp_path / "report"
+    with pytest.raises(StepTimeout) if times_out else nullcontext():
+        uses_a_process_pool(str(report), 600 * times_out)
+    until(lambda: not any(map(os.path.exists, report.read_text().splitlines())))
