@@ -24,7 +24,13 @@ SHORT_LOCK = 0.1  # seconds. Workers release locks sooner, so a longer lock must
 LONG_LOCK = 2.0  # seconds after which a lock is logged
 MAX_BLOCKED = 1000  # How many runs of a worker may wait without a slot. Each may need a thread.
 BACKOFF = Backoff(SHORT_LOCK, 2.0, jitter=0.5)
-TABLES = ("durable_workflow_status", "durable_schedule", "durable_limit", "durable_limit_hold")
+TABLES = (
+    "durable_workflow_status",
+    "durable_schedule",
+    "durable_queue",
+    "durable_limit",
+    "durable_limit_hold",
+)
 WAITING = "%s is waiting for a row that is locked by an open transaction%s. It will continue when that ends."
 
 logger = logging.getLogger("django_durable.worker")

@@ -11,14 +11,22 @@ from typing import Any
 
 import psycopg
 from django.core.exceptions import ImproperlyConfigured
-from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, OperationalError, connections
+from django.db import (
+    DEFAULT_DB_ALIAS,
+    DatabaseError,
+    InterfaceError,
+    OperationalError,
+    connections,
+    transaction,
+)
 from django.db.migrations import Migration
 from django.db.migrations.executor import MigrationExecutor
 
 from django_durable import run_logs
-from django_durable.database import statements
+from django_durable.database import sql, statements
 from django_durable.database.connections import try_connecting
 from django_durable.database.errors import ErrorKind, classify_error, is_misconfigured
+from django_durable.database.locks import report_lock
 from django_durable.database.prepared import is_behind_pooler
 from django_durable.database.triggers import require_triggers
 from django_durable.declarations.registry import isolated_steps, workflows
@@ -85,7 +93,7 @@ def wait_for_migrations(using: str, requests: StopRequests, timeout: float = MIG
         requests.wait(CHECK_INTERVAL)
 
 
-def prepare_database(using: str) -> None:
+def prepare_database(using: str, requests: StopRequests) -> None:
     """Check that the triggers exist, repair the database after a restore, and write the declared limits.
 
     Raise ImproperlyConfigured if a problem can't be fixed automatically.
@@ -93,9 +101,24 @@ def prepare_database(using: str) -> None:
     require_triggers(using)
     try:
         repair_worker_databases(using)
-        sync_limits(using)
+        _wait_to_sync_limits(using, requests)
     except DatabaseError as error:  # such as on a standby that has yet to be promoted
         logger.info(REPAIR_POSTPONED, using, first_line(error), extra={"event": "repair_postponed"})
+
+
+def _wait_to_sync_limits(using: str, requests: StopRequests) -> None:
+    """Write the declared limits together. If a row is locked, log by whom, and try again until it is free."""
+    while not requests.wants_stop:
+        try:
+            with transaction.atomic(using), connections[using].cursor() as cursor:
+                cursor.execute(sql.load("set_short_lock_timeout"))
+                return sync_limits(using)
+        except OperationalError as error:
+            if classify_error(error) not in (ErrorKind.TIME_LIMIT, ErrorKind.CONFLICT):
+                raise
+        report_lock("A change to the declared limits, and so this worker's start,", None, using)
+        requests.wait(CHECK_INTERVAL)
+    return None
 
 
 def wait_until_prepared(using: str, requests: StopRequests) -> None:
@@ -106,7 +129,7 @@ def wait_until_prepared(using: str, requests: StopRequests) -> None:
     is_logged = False
     while not requests.wants_stop:
         try:
-            return prepare_database(using)
+            return prepare_database(using, requests)
         except OperationalError:  # The database is down, and the worker will wait for it.
             return None
         except ImproperlyConfigured as error:
