@@ -209,6 +209,12 @@ class Reference(Lazy):
         instance = self._wrapped
         return f"<{self._reference[0]} {self._reference[1]}>" if instance is empty else repr(instance)
 
+    def __enter__(self) -> Any:
+        return self.__getattr__("__enter__")()
+
+    def __exit__(self, *exc_info: object) -> Any:
+        return self.__getattr__("__exit__")(*exc_info)
+
     # A copy is meant to keep the present values, which it couldn't if it were lazy too.
 
     def __copy__(self) -> Any:

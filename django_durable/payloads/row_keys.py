@@ -14,7 +14,8 @@ from contextlib import suppress
 from datetime import UTC, datetime, time, timedelta
 from decimal import Decimal
 from functools import cache
-from typing import Any
+from itertools import takewhile
+from typing import Any, NamedTuple
 
 from django.conf import settings
 from django.core.exceptions import ValidationError
@@ -33,7 +34,8 @@ from django_durable.payloads.model_rows import find_primary, list_key_owners, re
 
 type AnyField = Field[Any, Any]
 
-KEY = re.compile(r"([\w@ /-]*/)?(?P<label>\w+\.\w+):(?P<pk>[^\0\ud800-\udfff]*)")
+LABEL = re.compile(r"(?<![^/])(\w+\.\w+):")
+UNSTORABLE = re.compile(r"[\0\ud800-\udfff]")
 EXPECTED = 'a saved model instance or a key such as "shop.order:7", or a list of them'
 # The types whose cast to text differs from `_format_value()`.
 TEMPLATES = {
@@ -53,6 +55,32 @@ class RowKey(str):
     """A validated and normalized string that identifies a model row, such as "shop.order:7"."""
 
     __slots__ = ()
+
+
+class KeyParts(NamedTuple):
+    database: str  # "@archive/", or "" for the default database
+    schema: str  # "acme/", or "" for a shared table
+    label: str
+    pk: str
+
+    @property
+    def using(self) -> str:
+        return self.database[1:-1] or DEFAULT_DB_ALIAS
+
+
+def split_key(key: str) -> KeyParts | None:
+    """Split a key such as "@archive/acme/shop.order:7", or return None if it has another form."""
+    # A schema's name can have any character but a slash, so it may look like a label or a database.
+    labels = list(takewhile(lambda each: key.count("/", 0, each.start()) <= 2, LABEL.finditer(key)))
+    if not labels or UNSTORABLE.search(key):
+        return None
+    label = next((each for each in labels if find_model(each[1])), labels[0])
+    place, model = key[: label.start()], find_model(label[1])
+    first, slash, schema = place.partition("/")
+    is_schema = not schema and first[1:] not in connections and model is not None and is_tenant_table(model)
+    if is_schema or not first.startswith("@"):
+        return KeyParts("", place, label[1], key[label.end() :])
+    return KeyParts(first + slash, schema, label[1], key[label.end() :])
 
 
 def build_row_keys(rows: Any, name: str = "about", *, is_strict: bool = True) -> tuple[RowKey, ...]:
@@ -89,8 +117,10 @@ def expand_row_keys(keys: Iterable[str], *, parents: bool = True) -> list[str]:
     expanded = []
     for key in keys:
         expanded.append(key)
-        if match := KEY.fullmatch(key):
-            expanded += (f"{match[1] or ''}{label}:{match['pk']}" for label in list_others(match["label"]))
+        if parts := split_key(key):
+            expanded += (
+                f"{parts.database}{parts.schema}{each}:{parts.pk}" for each in list_others(parts.label)
+            )
     return list(dict.fromkeys(expanded))
 
 
@@ -115,19 +145,19 @@ def parse_row_key(key: str) -> tuple[type[Model], str] | None:
 
     Return None if it names no known model.
     """
-    match = KEY.fullmatch(key)
-    return (model, match["pk"]) if match and (model := find_model(match["label"])) else None
+    parts = split_key(key)
+    return (model, parts.pk) if parts and (model := find_model(parts.label)) else None
 
 
 def check_stored_key(key: str) -> None:
     """Raise UnknownModel if a key such as "shop.order:7" names a model or database that no longer exists."""
     # With an obsolete key, a search for the row's runs would miss the run that stores it.
-    if match := KEY.fullmatch(key):
-        model = find_model(match["label"])
-        if model is None or match["label"] not in _list_key_labels(list_key_owners(model)[0]):
-            raise UnknownModel(match["label"])
-        if key.startswith("@") and (using := key[1:].partition("/")[0]) not in connections:
-            raise UnknownModel(match["label"], using)
+    if parts := split_key(key):
+        model = find_model(parts.label)
+        if model is None or parts.label not in _list_key_labels(list_key_owners(model)[0]):
+            raise UnknownModel(parts.label)
+        if parts.using not in connections:
+            raise UnknownModel(parts.label, parts.using)
 
 
 def _list_key_labels(model: type[Model]) -> list[str]:
@@ -167,11 +197,11 @@ def _build_keys(row: Any, name: str, is_strict: bool) -> list[RowKey]:
         except ValueError as error:
             raise InvalidOption(f"{name}: {error}") from None
         prefix = _build_prefix(model, using)
-    elif isinstance(row, str) and (parsed := parse_row_key(row)):
-        model, pk = parsed
+    elif isinstance(row, str) and (parts := split_key(row)) and (model := find_model(parts.label)):
+        pk = parts.pk
         prefix = _build_prefix(model, using := find_primary(model, None))
-        if place := row.partition(":")[0].rpartition("/")[0]:
-            prefix = f"{place}/{prefix.rpartition('/')[2]}"
+        if place := parts.database + parts.schema:
+            prefix = place + prefix.rpartition("/")[2]
     else:
         raise invalid(name, EXPECTED, row)
     try:

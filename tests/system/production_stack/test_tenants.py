@@ -499,3 +499,47 @@ drain()
 report(handle.result())
 """
     assert run(shop, source) == [True, "blue"]
+
+
+def test_a_tenant_that_a_run_was_given_is_a_context_manager(shop):
+    source = """
+from app.models import Client
+
+@step
+def visit(client):
+    with client as entered:
+        return entered.schema_name, read()
+
+@workflow(name="visit_with")
+def visit_with(client):
+    with client:
+        inside = plain()
+    return [*visit(client), inside, plain()]
+
+with schema_context("red"):
+    handle = visit_with.enqueue(Client.objects.get(schema_name="blue"))
+drain()
+report(handle.result(timeout=0))
+"""
+    assert run(shop, source) == ["blue", "blue", "blue", "red"]
+
+
+def test_an_erasure_finishes_whatever_the_name_of_the_schema(shop):
+    source = """
+from django_durable.erasure import erase
+from django_durable.models import WorkflowStatus
+from app.models import Client
+
+reports = []
+for schema in ("acme.com", "acme.com:8000", "a:b", "@acme", "Müller & Söhne (alt)"):
+    Client(schema_name=schema).save(verbosity=0)
+    with schema_context(schema):
+        note = Note.objects.create(text=schema)
+        sync_body.using(about=note, delay=3600).enqueue([])
+        sync_body.using(about=f"{schema}/shop.note:{note.pk}", delay=3600).enqueue([])
+        erasure = erase(note)
+    drain()
+    reports.append(erasure.result(timeout=0))
+report(reports)
+"""
+    assert run(shop, source) == [{"erased": 2, "kept": {}, "row_deleted": True}] * 5
