@@ -26,11 +26,12 @@ from django_durable.payloads.redaction import redacted_failure
 from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, step_here
 from django_durable.workflows.runtime.hooks import around_steps
 
-SYSTEM = "messaging.system"  # OpenTelemetry's attribute names for message queues
+# OpenTelemetry's attributes for message queues. The second is the former name of the first.
+SYSTEM = {"messaging.system.name": "django_durable", "messaging.system": "django_durable"}
 OPERATION_TYPE = "messaging.operation.type"
 OPERATION_NAME = "messaging.operation.name"
-SENDS = {SYSTEM: "django_durable", OPERATION_TYPE: "send", OPERATION_NAME: "enqueue"}
-PROCESSES = {SYSTEM: "django_durable", OPERATION_TYPE: "process", OPERATION_NAME: "run"}
+SENDS = {**SYSTEM, OPERATION_TYPE: "send", OPERATION_NAME: "enqueue"}
+PROCESSES = {**SYSTEM, OPERATION_TYPE: "process", OPERATION_NAME: "run"}
 
 
 class TraceContext:

@@ -73,6 +73,7 @@ def test_one_trace_links_the_request_the_enqueue_and_each_step(provider):
     facts = spans()["run traced.fulfil"].attributes
     assert facts["messaging.message.id"] == run.id
     assert facts["messaging.destination.name"] == "default"
+    assert facts["messaging.system.name"] == facts["messaging.system"] == "django_durable"
     assert facts["durable.attempt"] == 1
 
 
