@@ -415,7 +415,7 @@ class Discard(sentry_sdk.transport.Transport):
     def capture_envelope(self, envelope):
         pass
 
-sentry_sdk.init(transport=Discard(), auto_enabling_integrations=False)
+sentry_sdk.init(transport=Discard())
 """
 
 

@@ -114,7 +114,7 @@ def test_sentrys_cron_monitors_get_check_ins(shop):
                         print("{monitor_slug} is {status}".format(**item.payload.json))
 
         integrations = [CeleryIntegration(monitor_beat_tasks=True)]
-        sentry_sdk.init(transport=Printer(), integrations=integrations, auto_enabling_integrations=False)
+        sentry_sdk.init(transport=Printer(), integrations=integrations)
         CELERY_BEAT_SCHEDULE = {"hourly": {"task": "say", "schedule": 3600, "args": [1]}}
     """
     shop.write("settings.py", settings)

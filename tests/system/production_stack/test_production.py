@@ -175,7 +175,7 @@ def check_web_servers(shop, order):
 
 
 def check_sentry(shop, orders):
-    """Each failed run and each error logged by an isolated step is one event. No execution has crashed."""
+    """Each failed run and each message from an isolated step is one event. No execution has crashed."""
     ids = {order.id for order in orders}
 
     def count_events():
@@ -183,8 +183,8 @@ def check_sentry(shop, orders):
         for event in shop.receiver.events.copy():
             entry = event.get("logentry", {})
             errors = {error["type"] for error in event.get("exception", {}).get("values", [])}
-            if event.get("logger") == "shop":
-                found[entry["formatted"].split()[-1].rstrip("."), "invoice"] += 1
+            if "message" in event:
+                found[event["message"].split()[-1].rstrip("."), "invoice"] += 1
             else:
                 kind = "declined" if "CardDeclined" in errors else str(entry)
                 found[event.get("extra", {}).get("workflow_id"), kind] += 1

@@ -15,7 +15,7 @@ pytestmark = only_if_thorough
 
 MORE_SETTINGS = """
 ALLOWED_HOSTS = ["*"]
-DURABLE = {"CONTEXT": ["django_durable.tenants.TenantContext", "app.workflows.Plan"]}
+DURABLE = {"CONTEXT": ["app.workflows.Plan"]}
 MIDDLEWARE = ["django_tenants.middleware.main.TenantMainMiddleware"]
 ROOT_URLCONF = "app.urls"
 MULTITENANT_TEMPLATE_DIRS = ["templates/%s"]

@@ -45,7 +45,7 @@ ASGI = """
 
     application = get_asgi_application()
 
-    from django_durable.worker.in_web_server import with_worker
+    from django_durable import with_worker
 
     application = with_worker(application, queue="default", slots=2, shutdown_timeout=60)
 """
@@ -58,7 +58,7 @@ GUNICORN = """
     graceful_timeout = 90
 
     def post_worker_init(server_worker):
-        from django_durable.worker.in_web_server import BackgroundWorker
+        from django_durable import BackgroundWorker
 
         server_worker.durable = BackgroundWorker(slots=2, shutdown_timeout=60)
         server_worker.durable.start()

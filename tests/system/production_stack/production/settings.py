@@ -26,7 +26,7 @@ TENANT_DOMAIN_MODEL = "customers.Domain"
 MIGRATION_MODULES = {"customers": "app.customers", "shop": "app.shop"}  # made in the test's own folder
 
 DURABLE = {
-    "CONTEXT": ["django_durable.tenants.TenantContext", "django_durable.tracing.TraceContext"],
+    "CONTEXT": ["django_durable.tracing.TraceContext"],
     "LEASE": 30,
     "POLL_INTERVAL": 0.2,
     "QUEUES": {"ledger": {"concurrency": 3}},

@@ -1,4 +1,3 @@
-import logging
 import os
 
 import sentry_sdk
@@ -7,7 +6,6 @@ from opentelemetry import trace
 from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
 from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import BatchSpanProcessor
-from sentry_sdk.integrations.logging import LoggingIntegration
 
 
 class ShopConfig(AppConfig):
@@ -16,9 +14,7 @@ class ShopConfig(AppConfig):
     def ready(self):
         """Set up Sentry, with its default integrations, and OpenTelemetry in every process."""
         address = os.environ["RECEIVER_ADDRESS"]
-        sentry_sdk.init(
-            dsn=f"http://key@{address}/1", integrations=[LoggingIntegration(event_level=logging.ERROR)]
-        )
+        sentry_sdk.init(dsn=f"http://key@{address}/1")
         provider = TracerProvider()
         exporter = OTLPSpanExporter(f"http://{address}/v1/traces")
         provider.add_span_processor(

@@ -1,10 +1,10 @@
 """The workload. Each workflow of an order returns the schemas that its steps saw."""
 
 import asyncio
-import logging
 import time
 from pathlib import Path
 
+import sentry_sdk
 from asgiref.sync import sync_to_async
 from django.db import connection
 from opentelemetry import trace
@@ -12,8 +12,6 @@ from opentelemetry import trace
 from django_durable import arecv, asleep, recv, schedule, sleep, step, step_context, workflow
 from django_durable.tasks import task
 from tests.system.production_stack.production.shop.models import Entry
-
-logger = logging.getLogger("shop")
 
 
 class CardDeclined(Exception):
@@ -54,7 +52,7 @@ async def quote(order):
 @step(isolated=True, timeout=120)
 def render(order):
     with trace.get_tracer("shop").start_as_current_span("draw"):
-        logger.error("A font is missing for %s.", order)
+        sentry_sdk.capture_message(f"A font is missing for {order}.")
     return current_schema()
 
 
