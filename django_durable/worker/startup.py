@@ -17,16 +17,15 @@ from django.db import (
     InterfaceError,
     OperationalError,
     connections,
-    transaction,
 )
 from django.db.migrations import Migration
 from django.db.migrations.executor import MigrationExecutor
 
 from django_durable import run_logs
-from django_durable.database import sql, statements
+from django_durable.database import statements
 from django_durable.database.connections import try_connecting
 from django_durable.database.errors import ErrorKind, classify_error, is_misconfigured
-from django_durable.database.locks import report_lock
+from django_durable.database.locks import impatient_transaction, report_lock
 from django_durable.database.prepared import is_behind_pooler
 from django_durable.database.triggers import require_triggers
 from django_durable.declarations.registry import isolated_steps, workflows
@@ -110,8 +109,7 @@ def _wait_to_sync_limits(using: str, requests: StopRequests) -> None:
     """Write the declared limits together. If a row is locked, log by whom, and try again until it is free."""
     while not requests.wants_stop:
         try:
-            with transaction.atomic(using), connections[using].cursor() as cursor:
-                cursor.execute(sql.load("set_short_lock_timeout"))
+            with impatient_transaction(using):
                 return sync_limits(using)
         except OperationalError as error:
             if classify_error(error) not in (ErrorKind.TIME_LIMIT, ErrorKind.CONFLICT):

@@ -1,11 +1,19 @@
 """Sentry's SDK captures a failed run as one event with its traceback."""
 
 import logging
+from datetime import timedelta
 
 import pytest
+from django.db.models.functions import Now
 
 from django_durable import step, workflow
+from django_durable.core.states import PARKED
+from django_durable.models import Executor, WorkflowStatus
+from django_durable.tasks import task
 from django_durable.testing import drain
+from django_durable.worker.services.maintenance import RecoverCrashedWorkers
+from tests.admin.runs import claim
+from tests.factories import ExecutorFactory
 
 sentry_sdk = pytest.importorskip("sentry_sdk")
 sentry_logging = pytest.importorskip("sentry_sdk.integrations.logging")
@@ -52,3 +60,23 @@ def test_a_failed_run_creates_one_sentry_event_with_its_traceback(events):
     assert {"pay", "charge"} <= {frame["function"] for frame in frames}
     assert event["extra"]["workflow_id"] == run.id
     assert not any("vars" in frame for frame in frames)
+
+
+@task
+def export():
+    pass
+
+
+def test_a_task_that_is_quarantined_after_a_crash_creates_one_event(
+    events, django_capture_on_commit_callbacks
+):
+    run = export.enqueue()
+    service = RecoverCrashedWorkers("default", 30, on_work=lambda: None, get_executor=lambda: None)
+    with django_capture_on_commit_callbacks(execute=True):
+        while WorkflowStatus.objects.get().status != PARKED:
+            worker = ExecutorFactory.create()
+            claim(WorkflowStatus.objects.get(), worker.id)
+            Executor.objects.update(lease_expires_at=Now() - timedelta(seconds=1))
+            service.tick()
+    [event] = events
+    assert f"1 quarantined ({run.id})" in event["logentry"]["formatted"]

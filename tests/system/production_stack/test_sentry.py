@@ -146,10 +146,10 @@ def test_a_quarantined_task_is_one_event(project, options):
     project.write("app/tasks.py", crash)
     project.python("from app.tasks import crash; crash.enqueue()")
     assert [project.worker().wait(), project.worker().wait()] == [1, 1]
-    worker = project.worker().says("1 quarantined")
+    worker = project.worker().says("quarantined because")
     assert worker.stop() == 0
     [event] = read_sent(project, "event")
-    assert "1 quarantined" in event["logentry"]["formatted"]
+    assert "quarantined because" in event["logentry"]["formatted"]
 
 
 @pytest.mark.parametrize("arguments", [[], *thorough_cases(["--preload"])], ids=["one process", "preloaded"])
