@@ -14,7 +14,8 @@ lazy from sentry_sdk.integrations.logging import EventHandler
 lazy from sentry_sdk.scope import add_global_event_processor
 
 from django_durable.core.task_logs import TASK_LOGGERS, is_logged_by_worker
-from django_durable.exceptions import WorkflowParked
+from django_durable.exceptions import StepFailed, WorkflowParked
+from django_durable.payloads.classes import type_name
 lazy from django_durable.payloads.credentials import Credentials
 lazy from django_durable.payloads.errors import find_credentials
 lazy from django_durable.payloads.redaction import redacts
@@ -50,7 +51,7 @@ def _process(event: Any, hint: Any) -> Any:
     record, (_, error, _) = hint.get("log_record"), hint.get("exc_info", (None, None, None))
     if record is not None and record.name.partition(".")[0] == "django_durable":
         _reported.add(record)
-    elif record is not None and record.name in TASK_LOGGERS and isinstance(error, WorkflowParked):
+    elif record is not None and record.name in TASK_LOGGERS and _is_quarantine(error):
         return None  # The worker logs the quarantine, without this exception.
     elif not (_is_from_integration(event) if record is None else is_logged_by_worker(record)):
         return event
@@ -67,6 +68,12 @@ def _is_from_integration(event: Any) -> bool:
     """Return whether one of Sentry's integrations has caught an exception in a run, and will let it go on."""
     mechanisms = (each.get("mechanism") or {} for each in event.get("exception", {}).get("values", ()))
     return any(each.get("handled") is False for each in mechanisms) and enclosing_workflow() is not None
+
+
+def _is_quarantine(error: BaseException | None) -> bool:
+    if isinstance(error, StepFailed):  # Recovery stores the error in SQL, in a form that can't be rebuilt.
+        return error.path == type_name(WorkflowParked)
+    return isinstance(error, WorkflowParked)
 
 
 def _is_replay() -> bool:

@@ -51,7 +51,7 @@ def close_orphaned_connections() -> None:
         if use.thread in alive or connection.allow_thread_sharing:
             continue
         is_unused = all(cursor.closed for cursor in use.server_cursors)
-        if is_unused and _uses.pop(connection, None) and connection.connection is not None:
+        if is_unused and _uses.pop(connection, None) is not None and connection.connection is not None:
             # The thread may have left a setting or a lock in its session, so make a pool replace it.
             connection.connection._expire_at = 0.0
             connection.inc_thread_sharing()

@@ -68,8 +68,9 @@ def export():
 
 
 def test_a_task_that_is_quarantined_after_a_crash_creates_one_event(
-    events, django_capture_on_commit_callbacks
+    events, settings, django_capture_on_commit_callbacks
 ):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     run = export.enqueue()
     service = RecoverCrashedWorkers("default", 30, on_work=lambda: None, get_executor=lambda: None)
     with django_capture_on_commit_callbacks(execute=True):
