@@ -6,7 +6,7 @@ or builds, such as `SimpleLazyObject` and `TaskResult`, and the private names of
 
 `cache_content_types_by_schema()` needs django-tenants, so it is tested in `tests/system/production_stack`.
 The functions that serve `core/observed_calls` are tested through its observers, in `tests/workflows`.
-`join_threads()`, `find_raising_connection()` and `has_used_server_cursor()` have no tests of their own.
+`join_threads()` and `find_raising_connection()` have no tests of their own.
 """
 
 import asyncio
@@ -438,11 +438,6 @@ def find_raising_connection(error: BaseException) -> BaseDatabaseWrapper | None:
         if frame.f_code is DatabaseErrorWrapper.__exit__.__code__:
             return getattr(frame.f_locals.get("self"), "wrapper", None)  # The frame may have been cleared.
     return None
-
-
-def has_used_server_cursor(connection: BaseDatabaseWrapper) -> bool:
-    """Return whether `QuerySet.iterator()` has ever opened a cursor on this PostgreSQL connection."""
-    return bool(connection._named_cursor_idx)  # type: ignore[attr-defined]
 
 
 def wrap_database_errors(connection: BaseDatabaseWrapper) -> AbstractContextManager[None]:

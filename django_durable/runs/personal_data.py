@@ -29,7 +29,13 @@ from django_durable.models.history import StepOutputQuerySet
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import MARK, collect_references
-from django_durable.payloads.row_keys import build_key, build_row_keys, expand_row_keys, parse_row_key
+from django_durable.payloads.row_keys import (
+    build_key,
+    build_row_keys,
+    expand_row_keys,
+    parse_row_key,
+    split_key,
+)
 from django_durable.runs import commands
 from django_durable.runs.caller_context import build_tenant_filter
 from django_durable.runs.conversion import iter_payload_tables
@@ -266,15 +272,15 @@ def find_row(key: str) -> Model | None:
 
     Return None if the row doesn't exist, or if it belongs to a tenant other than the current one.
     """
-    using = key[1:].partition("/")[0] if key.startswith("@") else DEFAULT_DB_ALIAS
+    using = parts.using if (parts := split_key(key)) else DEFAULT_DB_ALIAS
     if using not in connections or (parsed := parse_row_key(key)) is None:
         return None
     model, pk = parsed
     if key not in expand_row_keys([build_key(model, pk, using)]):
         return None
-    parts = len(model._meta.pk_fields)
+    columns = len(model._meta.pk_fields)
     rows: QuerySet[Model] = QuerySet(model, using=using)  # Even the base manager may hide soft-deleted rows.
-    return rows.filter(pk=pk if parts == 1 else pk.split(",", parts - 1)).first()
+    return rows.filter(pk=pk if columns == 1 else pk.split(",", columns - 1)).first()
 
 
 def _iter_required_rows(row: Any) -> Iterator[Model]:
@@ -303,7 +309,7 @@ def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
     if schema := tenants.get_schema():
         # In another tenant's run, the same model and primary key mean the same row only in a shared table.
         own = runs.filter(build_tenant_filter()).only("pk").in_bulk({each.run for each in holding})
-        shared = {key for key in keys if schema not in key.partition(":")[0].split("/")}
+        shared = {key for key in keys if not (parts := split_key(key)) or parts.schema != f"{schema}/"}
         holding = [each for each in holding if each.run in own or _may_hold(each.text, each.tag, shared)]
     return {each.run for each in holding}, {each.run for each in holding if each.is_for_undo}
 
@@ -373,7 +379,7 @@ def _may_hold(text: str, tag: str, keys: set[str]) -> bool:
 
 
 def _get_label(key: str) -> str:
-    return key.partition(":")[0].rpartition("/")[2]
+    return parts.label if (parts := split_key(key)) else key
 
 
 def _has_undo(run: WorkflowStatus) -> bool:

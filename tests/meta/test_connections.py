@@ -11,7 +11,13 @@ pytestmark = pytest.mark.slow
 
 OWNERS = {
     f"{PACKAGE}/{name}.py"
-    for name in ("core/compat", "database/connections", "database/reuse", "database/shortages")
+    for name in (
+        "core/compat",
+        "database/connections",
+        "database/ended_threads",
+        "database/reuse",
+        "database/shortages",
+    )
 }
 OPENS_OR_CLOSES = re.compile(
     r"""
