@@ -140,7 +140,7 @@ def check_identifier(
         raise InvalidIdentifier(kind, _explain_wrong_type(value))
     if 0 < len(value) <= max_bytes and value.isascii() and value.isprintable() and value == value.strip():
         return value
-    size = len(value.encode(errors="surrogatepass"))
+    size = len(value) if value.isascii() else len(value.encode(errors="surrogatepass"))  # It may be huge.
     if size <= max_bytes and (problem := _find_bad_character(value)):
         raise InvalidIdentifier(
             kind, f"{problem}: {value[:40]!a}{'…' * (len(value) > 40)}" if value else problem
