@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Mapping, Sequence
+from copy import copy
 from decimal import Decimal
 from string import Formatter
 from typing import Any
@@ -11,6 +12,7 @@ from django.db.models import Model, QuerySet
 from django_durable.core.conf import settings
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.payloads.instance_search import find_instances
+from django_durable.payloads.model_rows import name_key
 from django_durable.payloads.values import check_size
 
 NAMES_INSTANCE = (
@@ -20,6 +22,13 @@ NAMES_INSTANCE = (
 
 
 class KeyFormatter(Formatter):
+    def get_value(self, key: int | str, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
+        value = super().get_value(key, args, kwargs)
+        if issubclass(type(value), Model) and not value._state.adding and value.pk is not None:
+            value = copy(value)  # A new instance has its key as it was assigned, perhaps as text.
+            value.pk = name_key(type(value), value.pk)["pk"]
+        return value
+
     def get_field(self, field_name: str, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
         value, argument = super().get_field(field_name, args, kwargs)
         check_size(value, f"the key {{{field_name}}}", settings().max_payload)

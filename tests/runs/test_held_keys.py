@@ -68,7 +68,9 @@ def test_a_duplicate_waits_until_the_cancelled_code_has_stopped(bill, end, first
     assert done == [8, 7]
 
 
-def test_a_key_that_was_assigned_as_text_names_the_same_row(bill):
+@pytest.mark.parametrize("unique", [True, "{order_id.pk}"])
+def test_a_key_that_was_assigned_as_text_names_the_same_row(bill, unique):
+    bill = bill.using(unique=unique)
     created = Customer.objects.create(id=uuid4().hex.upper())
     assert bill.enqueue(created).id == bill.enqueue(Customer.objects.get()).id
 

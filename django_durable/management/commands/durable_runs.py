@@ -62,6 +62,7 @@ PARAMETERS = {"cancel": ("reason", "cascade"), "fork": ("from_step",), "rewind":
 # These verbs always ask. The others do if they have grave consequences.
 QUESTIONS = {
     "accept": "Accept the arguments of {}?",
+    "cancel": "Cancel {}?",
     "delete": "Permanently delete {}, including the history?",
     "fork": "Payments, emails and other effects can happen twice. Fork {} from step {from_step}?",
     "rewind": "Payments, emails and other effects can happen twice. Rewind {} to step {to_step}?",
