@@ -71,3 +71,12 @@ def test_a_cycle_with_branches_is_reported_as_a_cycle():
 def test_a_format_that_would_make_a_huge_key_is_refused(key, value):
     with pytest.raises(InvalidIdentifier, match="format"):
         workflow(limit_key=key)(lambda value: None).enqueue(value)
+
+
+@pytest.mark.parametrize("value", [bytes(200_000), range(7_000_000)], ids=["bytes", "range"])
+def test_a_task_refuses_a_long_sequence_before_it_converts_it(settings, value):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.tasks.jobs import save
+
+    with pytest.raises(PayloadTooLarge):
+        save.enqueue(value)

@@ -243,7 +243,9 @@ def test_scheduled_runs_are_linked_to_the_instances_in_their_arguments(fulfil, o
 
 def test_commands_can_filter_runs_by_linked_instance(fulfil, order):
     run, other, output = fulfil.enqueue(order), fulfil.enqueue(), StringIO()
-    call_command("durable_runs", "cancel", "--about", f"testapp.order:{order.pk}", stdout=StringIO())
+    call_command(
+        "durable_runs", "cancel", "--about", f"testapp.order:{order.pk}", "--noinput", stdout=StringIO()
+    )
     assert (run.status, other.status) == (Status.CANCELLED, Status.ENQUEUED)
     call_command("durable_runs", "show", run.id, stdout=output)
     assert f"about: testapp.order:{order.pk}" in output.getvalue()

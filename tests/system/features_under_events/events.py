@@ -77,7 +77,7 @@ def bulk_cancel(world, ids):
     earlier_undos = [run.id for run in world.refresh() if run.name == "django_durable.undo"]
     control.cancel(earlier_undos)  # The replaced run already has one. Keep it from matching the filter.
     for queue in ("default", "scheduled"):
-        manage("durable_runs", "cancel", f"--queue={queue}", "--noinput")
+        manage("durable_runs", "cancel", f"--queue={queue}")
     control.resume(earlier_undos)
     world.may_fail.update(run.id for run in world.get_runs() if run.schedule_name)
     world.check_bystanders()
