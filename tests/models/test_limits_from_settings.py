@@ -16,6 +16,7 @@ from django_durable.models import Executor, Limit, Queue
 from django_durable.models.limit import read_holds
 from django_durable.testing import drain
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
+from django_durable.worker.signals import StopRequests
 from django_durable.worker.startup import prepare_database
 from tests.support.commands import durable_limits
 from tests.testapp.workflows import echo
@@ -28,7 +29,7 @@ def migrate():
 
 
 def start_worker():
-    prepare_database("default")
+    prepare_database("default", StopRequests())
 
 
 def register_worker():

@@ -147,6 +147,7 @@ def test_a_step_gets_the_value_that_was_masked(charge, settings):
     assert restart(run) == ["charged", TOKEN]
 
 
+@pytest.mark.parametrize("charge", [None], indirect=True)  # An undone run can't be retried.
 def test_a_loop_skips_the_items_that_it_has_finished(charge):
     outages = ["b"]
 
@@ -172,7 +173,9 @@ def test_a_loop_skips_the_items_that_it_has_finished(charge):
 
         return body
 
-    run = deploy(declare(mail)).using(max_attempts=2).enqueue()
+    run = deploy(declare(mail)).enqueue()
+    advance(600)
+    run.retry()
     advance(600)
     assert "use patch() to replace the call" in run.record.error
     deploy(declare(lambda name: mail_once(name) if patch("skip") else mail(name)))

@@ -59,8 +59,7 @@ def test_a_retry_stops_before_it_repeats_an_item_and_a_rewind_repeats_it(max_att
     run = workflow(max_attempts=max_attempts, backoff=lambda *_: 60)(mail_all).enqueue()
     drain()
     down.clear()
-    if max_attempts == 1:
-        run.retry()
+    run.retry()
     advance(3600)
     with pytest.raises(RepeatedCall, match=r"'mail' \(.*test_finished_calls\.py:\d+.*gather\(\)"):
         run.result()
@@ -94,9 +93,9 @@ def test_reporting_a_failure_with_the_same_step_does_not_prevent_a_retry(functio
     assert (run.status, mailed) == (Status.SUCCESS, ["admin", "ada"])
 
 
-def test_an_except_block_reports_each_failed_attempt():
+def test_a_report_in_an_except_block_ends_the_automatic_retries():
     run = workflow(max_attempts=3)(report_in_the_handler).enqueue()
     advance(3600)
     with pytest.raises(ConnectionError):
         run.result()
-    assert mailed == ["admin"] * 3
+    assert mailed == ["admin"]
