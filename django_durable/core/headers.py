@@ -28,6 +28,7 @@ TEMPLATES_HEADER = "templates"  # the options from which keys were derived, such
 SCHEDULE_TEMPLATES_HEADER = "schedule_templates"  # those that `using()` has given the schedule of a task
 FROM_SQL_HEADER = "from_sql"  # marks a run of the SQL function durable_enqueue, which can't read decorators
 SHARED_HEADER = "shared"  # marks a run that has absorbed a duplicate call about other rows
+OTHER_CALLERS_HEADER = "has_other_callers"  # marks a child that has absorbed a duplicate from elsewhere
 OCCURRENCE_HEADER = "occurrence"  # the time for which a schedule has started the run
 BACKFILL_HEADER = "is_backfill"  # marks a run that a migration has started
 BOUNCES_HEADER = "bounces"  # marks a debounced run. Only SQL uses "bounces_until", its latest start.

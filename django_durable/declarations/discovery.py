@@ -148,11 +148,20 @@ def _import_urlconf() -> None:
             _import(urlconf)
 
 
+def _import_submodule(name: str) -> None:
+    """Import a module, but keep what its package has under the same name, such as a lazily imported task."""
+    package, _, attribute = name.rpartition(".")
+    members = vars(import_module(package)) if package else {}
+    kept = {attribute: members[attribute]} if attribute in members else {}
+    import_module(name)
+    members.update(kept)
+
+
 def _import(name: str) -> None:
     """Import a module. Turn SystemExit into an error, or else a worker would appear to stop normally."""
     start = placement.count_noted()
     try:
-        import_module(name)
+        _import_submodule(name)
     except SystemExit as ended:
         raise ImproperlyConfigured(
             f"Importing {name} raised SystemExit({ended.code!r}). "

@@ -1,7 +1,9 @@
 """Refuses a decorator above `@workflow`, `@task` or an undo's `@step`, because runs would bypass it."""
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, NamedTuple
+
+from django.apps import apps
 
 from django_durable.payloads.imports import find_loaded
 
@@ -10,7 +12,15 @@ MISPLACED = (
     "Move that decorator below @{decorator}, directly above the function."
 )
 
-_decorated: list[tuple[str, str, str]] = []  # the module, the name and the decorator of each function
+
+class _Noted(NamedTuple):
+    module: str
+    name: str
+    decorator: str
+    was_loading: bool  # whether Django was still loading its apps
+
+
+_decorated: list[_Noted] = []
 _errors: list[str] = []
 
 
@@ -23,7 +33,7 @@ def check_not_wrapped(target: object, decorator: str) -> None:
 def note(function: Callable[..., Any], decorator: str) -> None:
     """Remember a function whose name is about to be bound to what its decorators return."""
     if find_loaded(function.__module__, function.__qualname__) is None:  # Otherwise it is an ordinary call.
-        _decorated.append((function.__module__, function.__qualname__, decorator))
+        _decorated.append(_Noted(function.__module__, function.__qualname__, decorator, not apps.ready))
 
 
 def count_noted() -> int:
@@ -32,13 +42,17 @@ def count_noted() -> int:
 
 def inspect_since(start: int) -> None:
     """Look at the functions that an import has just declared, before a test can replace them with mocks."""
-    for module, name, decorator in _decorated[start:]:
+    noted, _decorated[start:] = _decorated[start:], []
+    for module, name, decorator, _was_loading in noted:
         found = find_loaded(module, name)
         if _is_wrapper(found.__func__ if type(found) is staticmethod else found):
             _errors.append(MISPLACED.format(name=f"{module}.{name}", decorator=decorator))
 
 
 def raise_errors() -> None:
+    # Another app's ready() may have imported more.
+    _decorated[:] = [each for each in _decorated if each.was_loading]
+    inspect_since(0)
     if _errors:
         raise TypeError("\n".join(dict.fromkeys(_errors)))
 

@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Mapping, Sequence
-from copy import copy
 from decimal import Decimal
 from string import Formatter
 from typing import Any
@@ -12,7 +11,7 @@ from django.db.models import Model, QuerySet
 from django_durable.core.conf import settings
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.payloads.instance_search import find_instances
-from django_durable.payloads.model_rows import name_key
+from django_durable.payloads.model_rows import clean_key, name_key
 from django_durable.payloads.values import check_size
 
 NAMES_INSTANCE = (
@@ -22,19 +21,16 @@ NAMES_INSTANCE = (
 
 
 class KeyFormatter(Formatter):
-    def get_value(self, key: int | str, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
-        value = super().get_value(key, args, kwargs)
-        if issubclass(type(value), Model) and not value._state.adding and value.pk is not None:
-            value = copy(value)  # A new instance has its key as it was assigned, perhaps as text.
-            value.pk = name_key(type(value), value.pk)["pk"]
-        return value
-
     def get_field(self, field_name: str, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
         value, argument = super().get_field(field_name, args, kwargs)
         check_size(value, f"the key {{{field_name}}}", settings().max_payload)
         # isinstance() sees through a lazy object such as `request.user`.
         if find_instances([value]) or isinstance(value, Model | QuerySet):
             raise InvalidOption(NAMES_INSTANCE.format(field_name))
+        path, _, attribute = field_name.rpartition(".")
+        owner = super().get_field(path, args, kwargs)[0] if path else None
+        if issubclass(type(owner), Model):  # A lazy instance has clean keys, and mustn't be fetched.
+            value = _clean(owner, attribute, value)
         return value, argument
 
     def format_field(self, value: Any, format_spec: str) -> Any:
@@ -46,6 +42,16 @@ class KeyFormatter(Formatter):
                 "key", f"would be millions of characters long in the format {format_spec:.40}"
             )
         return super().format_field(value, format_spec)
+
+
+def _clean(instance: Any, attribute: str, value: Any) -> Any:
+    """Return an attribute's value. A new instance has its keys as they were assigned, perhaps as text."""
+    if attribute == "pk" and value is not None:
+        return name_key(type(instance), value)["pk"]
+    keys = {
+        each.attname: each for each in instance._meta.concrete_fields if each.primary_key or each.is_relation
+    }
+    return clean_key(keys[attribute], value) if attribute in keys else value
 
 
 def fill_template(template: str, arguments: Mapping[str, Any]) -> str:

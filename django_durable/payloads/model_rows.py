@@ -3,6 +3,8 @@
 from collections.abc import Sequence
 from contextlib import suppress
 from contextvars import Context, ContextVar
+from datetime import UTC, datetime
+from decimal import Decimal
 from functools import cache, partial
 from typing import Any
 
@@ -30,10 +32,20 @@ def name_key(model: type[models.Model], key: Any) -> dict[str, Any]:
     """
     fields = model._meta.pk_fields
     if len(fields) > 1:
-        parts = {field.attname: field.to_python(part) for field, part in zip(fields, key, strict=True)}
+        parts = {field.attname: clean_key(field, part) for field, part in zip(fields, key, strict=True)}
         return {**parts, "pk": tuple(parts.values())}
     names = [each._meta.pk.attname for each in list_key_owners(model)]
-    return dict.fromkeys(["pk", *names], fields[0].to_python(key))
+    return dict.fromkeys(["pk", *names], clean_key(fields[0], key))
+
+
+def clean_key(field: Any, value: Any) -> Any:
+    """Return a primary or foreign key as the database would, however it was assigned."""
+    value = field.to_python(value)
+    while field.is_relation:
+        field = field.target_field
+    if isinstance(field, models.DecimalField) and value is not None:
+        return Decimal(f"{value:.{field.decimal_places}f}")
+    return value.astimezone(UTC) if isinstance(value, datetime) and value.tzinfo else value
 
 
 @cache

@@ -1,7 +1,8 @@
 """Finds the descendants that a cancel, a timeout or a resume reaches.
 
 A cancel or a timeout stops a run's unfinished descendants, except for those below a run that has succeeded,
-and those that a fork has kept. They all get the same `cancelled_at`, by which a resume finds them again.
+and those that a fork or another caller relies on. They all get the same `cancelled_at`, by which a restart of
+the run finds them again.
 """
 
 from collections import defaultdict
@@ -19,6 +20,7 @@ class Descendant(NamedTuple):
     above: str  # the nearest ancestor that was found too, or else the root
     root: str  # the run whose descendants were asked for
     cancelled_at: datetime | None  # that of the root
+    is_left: bool  # whether a rewind or a fork has dropped its start, although no new run may take its place
 
 
 class Descendants(NamedTuple):
@@ -39,7 +41,7 @@ def find_descendants(
     take: Callable[[list[str]], Iterable[str]] = list,
     before_step: int | None = None,
 ) -> Descendants:
-    """Return the descendants that `verb` reaches, of the children that were started before `before_step`.
+    """Return the descendants that `verb` reaches. Children from `before_step` on are started again instead.
 
     The function `take` returns those of the given ids that can be changed, and normally locks them. Nothing
     is taken below a run that is left: it could fail because of a cancelled child, or not need a resumed one.
@@ -59,12 +61,12 @@ def find_descendants(
 
 def _stop_at(refused: Container[str], roots: list[str], descendants: Iterable[Descendant]) -> Descendants:
     below = defaultdict(list)
-    for each in descendants:
+    for each in {each.id: each for each in descendants}.values():  # Forks may share a child.
         below[each.above].append(each)
     found = Descendants([], [])
     reached = [each for root in roots for each in below.pop(root, ())]
     for each in reached:
-        if each.id in refused:
+        if each.is_left or each.id in refused:
             found.left.append(each)
         else:
             found.taken.append(each)

@@ -110,6 +110,12 @@ def test_a_submodule_that_does_not_name_the_package_is_imported_for_a_worker(sta
     assert "bakery.tasks.bread" in sys.modules
 
 
+def test_a_package_keeps_a_lazy_import_that_has_the_name_of_its_submodule(start):
+    source = f"{USES_PACKAGE}\n@workflow\ndef knead(): ..."
+    start(**{"tasks/__init__": "lazy from .knead import knead", "tasks/knead": source})
+    assert sys.modules["bakery.tasks"].knead.name == "bakery.tasks.knead.knead"
+
+
 def test_the_tests_and_the_script_of_a_package_are_not_imported(start):
     skipped = dict.fromkeys(["tasks/__main__", "tasks/conftest", "tasks/tests/test_bread"], USES_PACKAGE)
     start(**{"tasks/__init__": "", **skipped})

@@ -6,6 +6,7 @@ from textwrap import dedent
 from unittest import mock
 
 import pytest
+from django.apps import apps
 from django.core.management import call_command
 
 from django_durable import schedules, step, workflow
@@ -60,12 +61,21 @@ def load(start, settings):
         "@workflow\ndef bake(): ...\n@workflow\ndef bake(): ...",
         "@task(name='a')\ndef bake(): ...\n@task(name='b')\ndef bake(): ...",
         "@workflow\ndef bake(): ...\n@task\ndef bake(): ...",
+        "from django.tasks import task\n@task\ndef bake(): ...\n@task\ndef bake(): ...",
         "for each in 'ab':\n    schedule(name='daily', every=60)(make(each, each))",
     ],
 )
 def test_two_functions_with_one_name_are_refused(load, source):
     with pytest.raises(DuplicateDeclaration, match="name="):
         load(source)
+
+
+def test_a_misplaced_decorator_is_refused_in_a_module_that_a_later_app_imports(start):
+    start(helpers=HELPERS, jobs="from .helpers import *\n@guard\n@workflow\ndef bake(): ...")
+    with mock.patch.object(apps, "ready", False):
+        importlib.import_module("bakery.jobs")
+    with pytest.raises(TypeError, match="below @workflow"):
+        discovery.import_all()
 
 
 def test_two_modules_cannot_take_one_name_from_a_factory(start):

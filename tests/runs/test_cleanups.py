@@ -82,6 +82,23 @@ def without_cleanup():
     do("shipped")
 
 
+@workflow
+def handle_failure(run):
+    release_stock()
+
+
+@workflow(on_failure=handle_failure)
+def with_handler():
+    do("reserved")
+    pay()
+    do("shipped")
+
+
+@workflow(**RETRIED)
+def parent_of_handled():
+    with_handler()
+
+
 def fail(job):
     with fail_step(pay, ConnectionError()):
         run = job.using(id="order").enqueue()
@@ -100,6 +117,11 @@ def test_a_cleanup_that_has_failed_at_first_does_not_let_the_retry_continue():
     with fail_step(release_stock, TimeoutError()):
         run = fail(in_except)
     assert (run.status, done) == (Status.FAILED, ["reserved", "released"])
+
+
+def test_a_parent_does_not_retry_a_child_that_has_a_failure_handler(caplog):
+    assert (fail(parent_of_handled).status, done) == (Status.FAILED, ["reserved", "released"])
+    assert "not retried automatically with their parent" in caplog.text
 
 
 def test_a_run_without_a_cleanup_is_retried():

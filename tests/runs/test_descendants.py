@@ -8,7 +8,7 @@ from django_durable import Cancel, Status, control, recv, send, sleep, step, wor
 from django_durable.core.states import FINAL
 from django_durable.exceptions import TransitionRefused
 from django_durable.models import WorkflowStatus
-from django_durable.testing import advance, drain
+from django_durable.testing import advance, drain, fail_step, shift
 from tests.factories import WorkflowFactory
 from tests.support.commands import command
 from tests.support.worker_jobs import enforce_deadlines
@@ -174,6 +174,7 @@ def test_a_filter_resumes_descendants_only_with_their_parent(run, stop):
 
 def test_a_rewind_leaves_the_children_whose_start_it_deletes(run):
     run.cancel()
+    assert "cannot be resumed" in command("rewind", "order", "--to-step=1", "--dry-run")
     run.rewind(to_step=1)
     assert statuses("ship", "pack") == [Status.CANCELLED] * 2
 
@@ -188,6 +189,58 @@ def test_a_fork_keeps_the_children_of_its_cancelled_original(run, forks_first):
     send("pack", "parcel", "packed")
     drain()
     assert fork.result() == "parcel"
+
+
+@pytest.mark.parametrize("forks_first", [False, True])
+def test_a_fork_stops_and_resumes_the_children_that_it_has_kept(run, stop, forks_first):
+    if not forks_first:
+        run.cancel()
+    fork = run.fork(from_step=2)
+    if forks_first:
+        run.cancel()
+    drain()
+    stop(fork)
+    assert statuses("ship", "pack") == [Status.CANCELLED] * 2
+    assert control.resume(fork) == [fork.id, "ship", "pack"]
+
+
+def test_a_cancelled_fork_leaves_the_children_to_an_original_that_continues(run):
+    assert len(control.cancel(run.fork(from_step=2))) == 1
+
+
+def test_a_child_whose_own_timeout_came_later_is_resumed_with_its_parent():
+    parent = workflow(name="parent", timeout=60)(lambda: order.using(id="order")())
+    run = parent.enqueue()
+    drain()
+    shift(61)
+    drain()
+    assert statuses(run.id, "order", "ship", "pack") == [Status.CANCELLED] * 4
+    assert "1 cancelled with their parent" in command("resume", "--name", order.name)
+    assert control.resume(run) == [run.id, "order", "ship", "pack"]
+
+
+def test_a_retry_brings_back_the_children_that_were_cancelled_after_the_failure():
+    @workflow
+    def parent():
+        pack.using(id="pack").enqueue()
+        refund()
+
+    with fail_step(refund, ConnectionError()):
+        run = parent.enqueue()
+        drain()
+    assert control.cancel(run) == ["pack"]
+    run.retry()
+    drain()
+    assert statuses(run.id, "pack") == [Status.SUCCEEDED, Status.WAITING]
+
+
+def test_a_child_that_has_absorbed_another_call_is_spared():
+    shared = pack.using(deduplication_id="pack", on_duplicate="return_existing")
+    run = workflow(name="parent")(lambda: shared()).enqueue()
+    drain()
+    other = shared.enqueue()
+    run.cancel()
+    assert other.status == Status.WAITING
 
 
 def test_the_caller_can_spare_the_descendants(run):

@@ -4,12 +4,13 @@ import re
 from uuid import uuid4
 
 import pytest
-from django.db import connection
+from django.db import connection, models
 from django.db.models.functions import Now
 
 from django_durable import Status, control, step, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
+from django_durable.payloads.model_rows import clean_key
 from django_durable.runs.fingerprints import dump_call, iter_fingerprints
 from django_durable.tasks import task
 from django_durable.testing import advance, drain
@@ -68,11 +69,22 @@ def test_a_duplicate_waits_until_the_cancelled_code_has_stopped(bill, end, first
     assert done == [8, 7]
 
 
-@pytest.mark.parametrize("unique", [True, "{order_id.pk}"])
+@pytest.mark.parametrize("unique", [True, "{order_id.pk}", "{order_id.id}"])
 def test_a_key_that_was_assigned_as_text_names_the_same_row(bill, unique):
     bill = bill.using(unique=unique)
     created = Customer.objects.create(id=uuid4().hex.upper())
     assert bill.enqueue(created).id == bill.enqueue(Customer.objects.get()).id
+
+
+@pytest.mark.parametrize(
+    ("field", "given", "loaded"),
+    [
+        (models.DecimalField(max_digits=5, decimal_places=2), "1.5", "1.50"),
+        (models.DateTimeField(), "2027-01-01 12:00+02:00", "2027-01-01 10:00:00+00:00"),
+    ],
+)
+def test_other_keys_are_written_as_the_database_returns_them(field, given, loaded):
+    assert str(clean_key(field, given)) == loaded
 
 
 def test_a_stored_hash_of_a_key_as_text_still_matches():

@@ -102,8 +102,10 @@ SELECT w.id, w.name, w.status, w.queue, w.completed_at, w.headers ->> 'follows',
         FROM durable_workflow_status AS d
         WHERE d.id = (SELECT ids FROM last_in_line) ->> w.limit_key
     ) END IS TRUE,
-    CASE WHEN %(by_filter)s AND w.status = 'CANCELLED' THEN w.cancelled_at = (
-        SELECT {{cancel_time}} FROM (SELECT w.parent_id) AS child, durable_workflow_status AS w
+    CASE WHEN %(by_filter)s AND w.status = 'CANCELLED' THEN (
+        SELECT child.cancelled_at = {{cancel_time}} OR w.deadline <= w.completed_at AND w.deadline <= child.timeout
+        FROM (SELECT w.parent_id, w.cancelled_at, CASE WHEN w.deadline <= w.completed_at THEN w.deadline END AS timeout) AS child,
+            durable_workflow_status AS w
         WHERE w.id = child.parent_id AND w.status || '' = 'CANCELLED'
     ) END IS TRUE,
     CASE WHEN %(starts_over)s AND {{has_undo}} THEN (

@@ -32,10 +32,9 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue),
     deadline = CASE WHEN is_queued THEN w.deadline ELSE entering.deadline END,
     -- Before 0.13.0, a child had a copy of its parent's deadline, which it loses here.
     times_out_with_parent = w.times_out_with_parent OR w.deadline IS NOT NULL AND NOT w.headers ? 'deadline',
-    cancelled_at = CASE WHEN w.status = 'CANCELLED' THEN {{cancel_time}} END,
     error = CASE WHEN is_queued THEN w.error END,
     headers = CASE WHEN is_queued THEN w.headers ELSE entering.headers END,
-    started_at = NULL, completed_at = NULL, output = NULL, wake_at = NULL, wait_topic = NULL,
+    started_at = NULL, completed_at = NULL, cancelled_at = NULL, output = NULL, wake_at = NULL, wait_topic = NULL,
     -- a run whose cancelled body still executes keeps counting toward limits; another queue needs a new claim number
     claim_seq = CASE
         WHEN w.executor_id IS NULL THEN NULL
