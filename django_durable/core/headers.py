@@ -24,6 +24,9 @@ KEEP_HEADER = "keep"  # the seconds for which the run is kept after a success
 TASK_HEADER = "task"  # a task's backend and `run_after`
 CALL_HEADER = "unique_call"  # the hash of a task's arguments, if equal calls are deduplicated
 DEADLINE_HEADER = "deadline"  # the deadline that the caller has asked for, which a timeout may bring forward
+# Marks a child that its parent's timeout stops. It isn't a column, because a project's migration may enqueue
+# a run before the package's last migration.
+PARENT_TIMEOUT_HEADER = "times_out_with_parent"
 TEMPLATES_HEADER = "templates"  # the options from which keys were derived, such as "user:{user_id}"
 SCHEDULE_TEMPLATES_HEADER = "schedule_templates"  # those that `using()` has given the schedule of a task
 FROM_SQL_HEADER = "from_sql"  # marks a run of the SQL function durable_enqueue, which can't read decorators

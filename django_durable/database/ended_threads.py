@@ -32,8 +32,8 @@ def close_after_thread(connection: BaseDatabaseWrapper, **_: object) -> None:
     """Receive `connection_created`, and remember the thread, unless it closes its connections itself."""
     is_of_thread = connection in connections.all(initialized_only=True)
     if is_of_thread and connection.vendor == "postgresql" and not reuses_connections():
-        close_orphaned_connections()  # This keeps a job's short-lived threads from piling them up.
         _uses[connection] = _Use(threading.current_thread(), WeakSet())
+        close_orphaned_connections()  # This keeps a job's short-lived threads from piling them up.
         compat.add_execute_wrapper(connection, _note_cursor)
 
 

@@ -21,10 +21,5 @@ class Migration(OnlineMigration):
                 null=True,
             ),
         ),
-        migrations.AddField(
-            model_name="workflowstatus",
-            name="times_out_with_parent",
-            field=models.BooleanField(db_default=False, editable=False),
-        ),
         ReplaceFunctions("eb83e2970304"),
     ]

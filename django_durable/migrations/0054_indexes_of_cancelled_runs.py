@@ -37,7 +37,7 @@ class Migration(migrations.Migration):
                     ),
                     output_field=models.TextField(),
                 ),
-                condition=models.Q(cancelled_claim__isnull=False, status="CANCELLED"),
+                condition=models.Q(cancelled_claim__isnull=False, last_executor__isnull=False),
                 name="durable_stopping",
             ),
         ),

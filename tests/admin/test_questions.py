@@ -83,7 +83,7 @@ class TestConsequences:
             run = store.buy.enqueue(1)
             drain()
         advice = admin_client.get(f"{RUNS}{run.id}/do/fork/").context["refusal"]
-        call_command(*shlex.split(re.search("'manage.py (.+)'", advice)[1]), verbosity=0)
+        call_command(*shlex.split(re.search("'manage.py (.+)'", advice)[1]), interactive=False, verbosity=0)
         fork = open_form(admin_client, f"{RUNS}{run.id}/do/fork/", "Fork run")
         assert told(fork.submit(admin_client)) == ["1 run forked."]
 

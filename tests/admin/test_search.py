@@ -13,7 +13,7 @@ from django.contrib.auth.models import Permission, User
 from django_durable import Status, control, step, workflow
 from tests.admin.runs import altered, back_off, call_step, run_in
 from tests.factories import QueueFactory
-from tests.testapp.models import Customer, Order
+from tests.testapp.models import Customer, Order, Place
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.rotating]
 
@@ -192,8 +192,8 @@ def test_search_finds_a_run_by_the_message_topic_that_it_is_waiting_for(admin_cl
 
 def test_an_argument_that_is_copied_from_the_list_finds_its_run(admin_client):
     greet = workflow(name="greet")(lambda customer: None)
-    run, _ = (greet.enqueue(Customer.objects.create(pk=pk)) for pk in (7, 8))
-    shown = "customer=testapp.Customer(pk=7)"
+    run, _ = (greet.enqueue(Place.objects.create(pk=pk)) for pk in (7, 8))
+    shown = "customer=testapp.Place(pk=7)"
     assert shown in admin_client.get(LIST).text
     assert find(admin_client, q=shown) == [run.id]
 
@@ -329,7 +329,7 @@ def _parcels():
     values = {
         "a": (Address("Rue d'Été", "Paris"), 'say "hi"'),
         "b": ([{"price": Decimal("84.50"), "tags": ("x", "y")}], ""),
-        "c": (Customer.objects.create(pk=7), "word " * 50),
+        "c": (Place.objects.create(pk=7), "word " * 50),
         "d": (datetime(2026, 7, 1, tzinfo=UTC), None),
     }
     for run_id, (what, note) in values.items():
@@ -343,7 +343,7 @@ def test_the_arguments_of_each_row_find_it_as_the_list_shows_them(admin_client):
     )
     found = {text: find(admin_client, q=text) for text in shown}
     assert sorted(found.values()) == [["a"], ["b"], ["c"], ["d"]], found
-    expected = {"RUE D'ÉTÉ": ["a"], '"price": 84.50': ["b"], "Customer(pk=7)": ["c"], "SHOP=shop D": ["d"]}
+    expected = {"RUE D'ÉTÉ": ["a"], '"price": 84.50': ["b"], "Place(pk=7)": ["c"], "SHOP=shop D": ["d"]}
     assert {term: find(admin_client, q=term) for term in expected} == expected
 
 

@@ -170,6 +170,7 @@ def test_only_the_argument_that_cannot_be_printed_is_replaced():
 def test_the_work_grows_no_faster_than_the_size(shape, node, place, monkeypatch):
     monkeypatch.setattr(repetition, "PRINTED_ALLOWANCE", 100_000)  # Counting the calls is slow.
     monkeypatch.setattr(errors, "SIZE_BUDGET", 512 * 1024)
+    monkeypatch.setattr("django_durable.payloads.values.SMALL", 1000)  # Measure both before encoding them.
     small, large = (PLACES[place](build_graph(shape, size, NODES[node])) for size in (1000, 10_000))
     # An error that doesn't fit is written twice.
     assert count_calls(encode_error, large) < 2 * 11 * count_calls(encode_error, small)

@@ -31,7 +31,7 @@ def test_durable_enqueue_stores_the_same_run_as_an_enqueue_from_python(drain):
     by_sql = enqueue(args='[1, "two"]', kwargs='{"three": 3.0}', priority=5, partition_key="p", limit_key="k")
     here = echo.using(priority=5, partition_key="p", limit_key="k").enqueue(1, "two", three=3.0)
     differ = {"id", "seq", "line", "group_line", "created_at", "updated_at", "input"}
-    differ |= {"headers", "times_out_with_parent"}
+    differ |= {"headers"}
     rows = [WorkflowStatus.objects.filter(pk=run.id).values().get() for run in (by_sql, here)]
     assert [{name: row[name] for name in row.keys() - differ} for row in rows] == [
         {name: rows[1][name] for name in rows[1].keys() - differ}

@@ -240,7 +240,7 @@ INSERT INTO durable_workflow_status (
     delay_until, wake_at, deadline, expires_at, wait_topic, wait_topics,
     parent_id, partition_key, limit_key, schedule_name, deduplication_id, attributes, headers,
     attempt, max_attempts, claims, created_at, updated_at, input, serialization, awaited, error,
-    rules, cancelled_claim
+    rules, cancelled_claim, last_executor
 )
 SELECT
     id, 'django_durable.undo', status, 'default', 0, line, line, line::text::xid8,
@@ -251,7 +251,7 @@ SELECT
         'turn', id, 'unique_call', id, 'keep', 60, 'preferred_version', '1', 'durable.about', ARRAY[id]
     ),
     0, 1, 0, now(), now(), '[[], {}]', 'json', false, '{"beside":{"stopped":"charge","record":null}}', 13,
-    gen_random_uuid()
+    gen_random_uuid(), gen_random_uuid()
 FROM generate_series(1, 2000) AS i,
     unnest('{ENQUEUED,DELAYED,WAITING,SUCCESS,ERROR,CANCELLED}'::text[]) AS status,
     LATERAL (

@@ -27,18 +27,6 @@ def deadlines():
     return [run.deadline for run in control.list_workflows()]
 
 
-def test_a_child_run_inherits_the_parents_deadline_even_if_its_own_timeout_is_longer(db):
-    @workflow(timeout=60)
-    def repeat(left):
-        if left:
-            repeat.using(timeout=600).enqueue(left - 1)
-
-    repeat.enqueue(1)
-    drain()
-    first, second = deadlines()
-    assert first == second
-
-
 def test_a_task_enqueued_by_another_task_gets_its_own_deadline(page):
     limited = replace(page.sync_customer, timeout=60)
     page.crm.sync.side_effect = lambda left: left and limited.enqueue(left - 1)

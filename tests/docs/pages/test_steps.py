@@ -83,7 +83,7 @@ def test_retrying_a_run_does_not_repeat_a_failed_step_whose_error_the_workflow_c
 
 
 def test_a_child_started_after_a_step_failed_gets_a_new_run_when_its_parent_is_retried(page):
-    @workflow(max_attempts=2, backoff=lambda attempt, error: 0)
+    @workflow
     def sell():
         try:
             page.ship(7)
@@ -91,8 +91,10 @@ def test_a_child_started_after_a_step_failed_gets_a_new_run_when_its_parent_is_r
             page.pay(7)
 
     with fail_step(page.ship, OSError):
-        sell.using(id="order-7").enqueue()
+        run = sell.using(id="order-7").enqueue()
         drain()
+    run.retry()
+    drain()
     assert {child.id for child in control.list_workflows(parent="order-7")} == {"order-7-2", "order-7-2.2"}
     assert page.payments.charge.call_count == 2
 

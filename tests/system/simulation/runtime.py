@@ -116,6 +116,10 @@ def current_thread() -> object:
     return Scheduler.active.current.thread or Scheduler.active.current
 
 
+def list_threads() -> list[object]:
+    return [actor.thread or actor for actor in Scheduler.active._actors]
+
+
 class SimpleQueue(deque):
     put = deque.append
 
@@ -177,7 +181,14 @@ _STAND_INS = [
     (time.monotonic, monotonic),
     (
         threading,
-        _altered(threading, Thread=Thread, Lock=Lock, Event=Event, current_thread=current_thread),
+        _altered(
+            threading,
+            Thread=Thread,
+            Lock=Lock,
+            Event=Event,
+            current_thread=current_thread,
+            enumerate=list_threads,
+        ),
     ),
     (OwnThread, Thread),
     (queue.SimpleQueue, SimpleQueue),

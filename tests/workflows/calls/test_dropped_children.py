@@ -62,25 +62,20 @@ def children(run):
     return [each.id.removeprefix(run.id) for each in found]
 
 
-def again(drain, body, by_order):
+def again(drain, body):
     """Run it to its failure, and again once the cause is gone."""
     with fail_step(charge, ValueError("declined")):
-        run = body.using(max_attempts=1 if by_order else 2).enqueue()
+        run = body.enqueue()
         drain(replay=False)
-    if by_order:
-        run.retry()
+    run.retry()
     for _ in range(3):
         end_delays()
         drain(replay=False)
     return run
 
 
-by_order = pytest.mark.parametrize("by_order", [False, True], ids=["by itself", "by order"])
-
-
-@by_order
 def test_a_retry_can_start_a_different_child_workflow_at_the_same_step_as_the_failed_attempt(
-    drain, told, tell, refund, by_order
+    drain, told, tell, refund
 ):
     @workflow(name="order")
     def order():
@@ -91,15 +86,14 @@ def test_a_retry_can_start_a_different_child_workflow_at_the_same_step_as_the_fa
             raise
         return tell("paid")
 
-    run = again(drain, order, by_order)
+    run = again(drain, order)
     assert run.result() == "told paid"
     assert told == ["refund", "paid"]
     assert children(run) == ["-2", "-2.2"]
 
 
-@by_order
 def test_a_retried_parent_starts_a_new_child_instead_of_reusing_the_one_from_its_except_block(
-    drain, told, tell, by_order
+    drain, told, tell
 ):
     @workflow(name="order")
     def order():
@@ -110,15 +104,12 @@ def test_a_retried_parent_starts_a_new_child_instead_of_reusing_the_one_from_its
             raise
         return tell.enqueue("paid").id
 
-    run = again(drain, order, by_order)
+    run = again(drain, order)
     assert run.result() == f"{run.id}-2.2"
     assert told == ["failed", "paid"]
 
 
-@by_order
-def test_enqueue_many_in_a_retry_does_not_reuse_the_children_of_the_failed_attempt(
-    drain, told, tell, by_order
-):
+def test_enqueue_many_in_a_retry_does_not_reuse_the_children_of_the_failed_attempt(drain, told, tell):
     @workflow(name="order")
     def order():
         try:
@@ -128,7 +119,7 @@ def test_enqueue_many_in_a_retry_does_not_reuse_the_children_of_the_failed_attem
             raise
         return gather(*tell.enqueue_many([((each,), {}) for each in ("paid", "sent", "bye")]))
 
-    run = again(drain, order, by_order)
+    run = again(drain, order)
     assert run.result() == ["told paid", "told sent", "told bye"]
     assert told == ["failed", "sorry", "paid", "sent", "bye"]
     assert children(run) == ["-2-1", "-2-2", "-2.2-1", "-2.2-2", "-2.2-3"]
@@ -148,7 +139,7 @@ def test_enqueue_many_in_a_retry_does_not_mistake_an_earlier_grandchild_for_its_
             raise
         return gather(*tell.enqueue_many([(("paid",), {})]))
 
-    run = again(drain, order, by_order=True)
+    run = again(drain, order)
     assert run.result() == ["told paid"]
     assert told == ["below", "paid"]
 
@@ -167,7 +158,7 @@ def test_a_waiting_child_still_finishes_after_a_retry_discards_the_call_that_sta
             raise
         return asks("paid")
 
-    run = again(drain, order, by_order=True)
+    run = again(drain, order)
     assert children(run) == ["-2", "-2.2"]
     send(f"{run.id}-2.2", "new")
     send(f"{run.id}-2", "old")

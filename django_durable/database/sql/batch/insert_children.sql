@@ -7,7 +7,7 @@ WITH given AS (
     SELECT
         item.id, item.name, item.queue, item.priority, item.partition_key, item.limit_key, item.app_version,
         item.max_attempts, item.timeout, item.deadline, item.input, item.serialization, item.parent AS parent_id,
-        item.parent_step, item.times_out_with_parent, item.attributes::jsonb AS attributes, item.headers::jsonb AS headers,
+        item.parent_step, item.attributes::jsonb AS attributes, item.headers::jsonb AS headers,
         NULL AS deduplication_id, NULL AS forked_from, NULL AS schedule_name,
         coalesce(item.expires_at, statement_timestamp() + item.expires_in) AS expires_at,
         coalesce(item.run_at, statement_timestamp() + item.delay) AS due
@@ -15,7 +15,7 @@ WITH given AS (
         id text, name text, queue text, priority int, partition_key text, limit_key text, app_version text,
         max_attempts int, run_at timestamptz, delay interval, expires_at timestamptz, expires_in interval,
         timeout interval, deadline timestamptz, input text, serialization text, parent text, parent_step int,
-        times_out_with_parent bool, attributes text, headers text
+        attributes text, headers text
     )
     WHERE item.parent <> ALL({{skipped}})
         AND (

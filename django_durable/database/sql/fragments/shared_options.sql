@@ -4,4 +4,4 @@
 %(max_attempts)s::int AS max_attempts, %(timeout)s::interval AS timeout, %(deadline)s::timestamptz AS deadline,
 coalesce(%(expires_at)s::timestamptz, statement_timestamp() + %(expires_in)s::interval) AS expires_at,
 %(serialization)s::text AS serialization, %(parent)s::text AS parent_id, %(parent_step)s::int AS parent_step,
-%(times_out_with_parent)s::bool AS times_out_with_parent, %(attributes)s::jsonb AS attributes, NULL AS forked_from
+%(attributes)s::jsonb AS attributes, NULL AS forked_from

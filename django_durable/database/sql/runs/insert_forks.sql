@@ -21,8 +21,7 @@ WITH given AS MATERIALIZED (
             pair.copy AS id, w.id AS forked_from, coalesce(%(app_version)s, w.app_version) AS app_version, w.name, w.queue,
             w.priority, w.partition_key, w.limit_key, w.max_attempts, w.timeout, w.input, w.serialization, w.attributes,
             kept.headers - 'undo' - 'follow_ups' AS headers, kept.deduplication_id, kept.start AS due, kept.deadline,
-            kept.expires_at, NULL AS parent_id, NULL::int AS parent_step, NULL AS schedule_name,
-            false AS times_out_with_parent
+            kept.expires_at, NULL AS parent_id, NULL::int AS parent_step, NULL AS schedule_name
         FROM unnest(%(ids)s::text[], %(copies)s::text[]) WITH ORDINALITY AS pair (original, copy, position)
         JOIN durable_workflow_status AS w ON w.id = ANY(ARRAY[pair.original])
         {{kept_options}}

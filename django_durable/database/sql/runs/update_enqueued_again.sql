@@ -30,10 +30,14 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue),
     deduplication_id = CASE WHEN is_queued THEN w.deduplication_id ELSE entering.deduplication_id END,
     expires_at = CASE WHEN is_queued THEN w.expires_at ELSE entering.expires_at END,
     deadline = CASE WHEN is_queued THEN w.deadline ELSE entering.deadline END,
-    -- Before 0.13.0, a child had a copy of its parent's deadline, which it loses here.
-    times_out_with_parent = w.times_out_with_parent OR w.deadline IS NOT NULL AND NOT w.headers ? 'deadline',
     error = CASE WHEN is_queued THEN w.error END,
-    headers = CASE WHEN is_queued THEN w.headers ELSE entering.headers END,
+    headers = CASE
+        WHEN is_queued THEN w.headers
+        -- Before 0.13.0, a child had a copy of its parent's deadline, which it loses here.
+        WHEN w.parent_id IS NOT NULL AND w.deadline IS NOT NULL AND NOT w.headers ? 'deadline'
+            THEN entering.headers || '{"times_out_with_parent": true}'
+        ELSE entering.headers
+    END,
     started_at = NULL, completed_at = NULL, cancelled_at = NULL, output = NULL, wake_at = NULL, wait_topic = NULL,
     -- a run whose cancelled body still executes keeps counting toward limits; another queue needs a new claim number
     claim_seq = CASE
