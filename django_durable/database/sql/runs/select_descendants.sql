@@ -44,8 +44,8 @@ WITH RECURSIVE parents AS (
             AND (w.parent_step = 0 OR starts_with(w.id, parent.id || '-' || w.parent_step))
         ) IS NOT TRUE
     UNION ALL
-    SELECT w.id, CASE WHEN parent.is_found THEN parent.id ELSE parent.above END, parent.root, parent.cancelled_at, parent.has_timed_out,
-        {{is_reached parent.last_timeout}},
+    SELECT w.id, CASE WHEN parent.is_found THEN parent.id ELSE parent.above END, parent.root, parent.cancelled_at,
+        parent.has_timed_out, {{is_reached parent.last_timeout}},
         CASE WHEN w.deadline <= w.completed_at THEN w.deadline ELSE parent.last_timeout END, parent.is_left
     FROM family AS parent
     CROSS JOIN LATERAL (SELECT * FROM durable_workflow_status AS w WHERE w.parent_id = parent.id OFFSET 0) AS w
