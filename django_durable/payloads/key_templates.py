@@ -28,7 +28,7 @@ class KeyFormatter(Formatter):
         if find_instances([value]) or isinstance(value, Model | QuerySet):
             raise InvalidOption(NAMES_INSTANCE.format(field_name))
         path, _, attribute = field_name.rpartition(".")
-        owner = super().get_field(path, args, kwargs)[0] if path else None
+        owner = super().get_field(path, args, kwargs)[0] if path and attribute.isidentifier() else None
         if issubclass(type(owner), Model):  # A lazy instance has clean keys, and mustn't be fetched.
             value = _clean(owner, attribute, value)
         return value, argument

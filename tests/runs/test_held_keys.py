@@ -7,7 +7,7 @@ import pytest
 from django.db import connection, models
 from django.db.models.functions import Now
 
-from django_durable import Status, control, step, workflow
+from django_durable import Status, control, sleep, step, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.payloads.model_rows import clean_key
@@ -160,6 +160,22 @@ def test_a_run_of_the_sql_function_needs_the_keys_of_its_decorator(bill, key):
         enqueue_with_sql(job).result()
     assert done == []
     assert (enqueue_with_sql(job, **{key: "7"}).status, done) == (Status.SUCCEEDED, [7])
+
+
+def test_a_run_of_the_sql_function_that_has_begun_survives_a_new_key():
+    def body(customer):
+        sleep(60)
+        note(customer)
+
+    run = enqueue_with_sql(workflow(name="later")(body))
+    workflow(name="later", limit_key="all")(body)
+    advance(61)
+    assert (run.status, done) == (Status.SUCCEEDED, [7])
+
+
+def test_a_template_may_name_an_item_that_has_a_dot():
+    job = workflow(limit_key="{event[customer.id]}")(lambda event: None)
+    assert job.enqueue({"customer.id": 7}).record.limit_key == "7"
 
 
 def test_the_sql_function_cannot_start_an_ordered_run():

@@ -235,7 +235,10 @@ class Body:
                 args, kwargs = pass_followed_run((args, kwargs), follows, context.using)
             if context.rules.valid_start:
                 self._check_call(args, kwargs)
-            if FROM_SQL_HEADER in run.headers:
+            # A later deploy may add a key, which must not fail a run that has begun.
+            if FROM_SQL_HEADER in run.headers and not (
+                run.has_history or run.was_woken or run.headers.restarts
+            ):
                 check_declared_keys(run, self.declaration, (args, kwargs), context.using)
         except BaseException as error:
             self.argument_error = error
