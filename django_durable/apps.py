@@ -77,8 +77,8 @@ def _prepare_database(*, using: str, **arguments: Any) -> None:
         return
     try:
         _repair(using)
+        discovery.import_all()  # Otherwise, some limits and schedules would seem to be undeclared.
         sync_limits_after_migrate(using=using, **arguments)
-        discovery.import_all()  # A schedule that seems to be undeclared would be deleted.
         sync_after_migrate(using=using, **arguments)
     except DatabaseError as error:
         if not (may_be_replica and classify_error(error) is ErrorKind.READ_ONLY):

@@ -117,7 +117,7 @@ class EditableAdmin(DurableAdmin):
     button_permission: ClassVar[str]
 
     def has_change_permission(self, request: HttpRequest, obj: Any = None) -> bool:
-        return not (obj is not None and obj.code_owned) and super().has_change_permission(request, obj)
+        return not self.explain_read_only(obj) and super().has_change_permission(request, obj)
 
     def has_button_permission(self, request: HttpRequest) -> bool:
         return may(request, self.button_permission)
@@ -163,11 +163,29 @@ class EditableAdmin(DurableAdmin):
 
     def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
         """Lock the row, so that it can't change between the form's comparison and its save."""
-        key = unquote(object_id)
         with transaction.atomic(self.using):
-            if request.method == "POST" and statements.is_storable(key):
-                list(self.model.objects.using(self.using).filter(pk=key).select_for_update(no_key=True))
+            row = self._lock_submitted_row(request, object_id)
+            if row and self.has_change_permission(request) and (reason := self.explain_read_only(row)):
+                return self._refuse(request, row, reason)
             return super().change_view(request, object_id, *args, **kwargs)
+
+    def delete_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
+        with transaction.atomic(self.using):
+            row = self._lock_submitted_row(request, object_id)
+            if row and self.has_delete_permission(request) and not self.has_delete_permission(request, row):
+                return self._refuse(request, row, self.find_reason_to_keep(row))
+            return super().delete_view(request, object_id, *args, **kwargs)
+
+    def _lock_submitted_row(self, request: HttpRequest, object_id: str) -> Any:
+        key = unquote(object_id)
+        if request.method != "POST" or not statements.is_storable(key):
+            return None
+        return self.model.objects.using(self.using).filter(pk=key).select_for_update(no_key=True).first()
+
+    def _refuse(self, request: HttpRequest, row: Any, reason: str) -> HttpResponse:
+        """Answer a form whose row has been declared since its page was opened."""
+        self.message_user(request, f"{_('Nothing was changed.')} {reason}", messages.ERROR)
+        return redirect(self.links.to(str(self.opts.model_name), row.pk))
 
     def save_form(self, request: HttpRequest, form: EditForm, change: bool) -> Any:
         if form.kept:
@@ -194,6 +212,10 @@ class EditableAdmin(DurableAdmin):
         kept = [(row, reason) for row in objs if (reason := self.find_reason_to_keep(row))]
         return deleted, counts, set(), kept
 
+    def explain_read_only(self, row: Any) -> str:
+        """Return why the row can't be edited, or "" if it can or `row` is None."""
+        raise NotImplementedError
+
     def find_reason_to_keep(self, row: Any) -> str:
         """Return why the row can't be deleted, or "" if it can."""
         raise NotImplementedError
@@ -203,20 +225,19 @@ class DeclarableAdmin(EditableAdmin):
     """A ModelAdmin for queues and limits, which the settings may declare."""
 
     def has_delete_permission(self, request: HttpRequest, obj: Any = None) -> bool:
-        return not (obj is not None and obj.code_owned) and super().has_delete_permission(request, obj)
+        return not self.explain_read_only(obj) and super().has_delete_permission(request, obj)
 
     def find_reason_to_keep(self, row: Any) -> str:
         return self.explain_read_only(row)
 
-    def explain_read_only(self, obj: Any) -> str:
-        if obj is None or not obj.code_owned:
+    def explain_read_only(self, row: Any) -> str:
+        if row is None or not row.declared_in:
             return ""
-        text = _("These limits are declared in DURABLE['%(setting)s'], so change them there.")
-        return text % {"setting": obj.setting}
+        return _("These limits are declared in %s. Change them there, and run migrate.") % row.declared_in
 
     @admin.display(description=gettext_lazy("defined in"))
     def owner(self, obj: Any) -> str:
-        return _("settings") if obj.code_owned else _("database")
+        return _("settings") if obj.is_in_settings else _("code") if obj.code_owned else _("database")
 
 
 def explain_refusal(refusal: Exception) -> str:

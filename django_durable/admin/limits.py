@@ -26,9 +26,11 @@ from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit, UnknownWorkflow
 from django_durable.models import Limit
 from django_durable.models.limit import (
+    NUMBERS,
     LimitQuerySet,
     count_pattern_usage,
     count_waiting_steps,
+    inherit,
     looks_like_pattern,
     read_holds,
     read_limits,
@@ -44,10 +46,13 @@ MAX_QUEUED = 100_000  # At most this many queued runs are read to count the back
 class LimitForm(EditForm):
     groups = [("max_starts", "window")]
 
+    asked_about = forms.CharField(required=False, widget=forms.HiddenInput)  # see `_offer_inherited()`
+
     def clean_pattern(self) -> bool:
         is_pattern: bool = self.cleaned_data["pattern"]
-        # Only the form for a new limit has the key.
-        if not is_pattern and looks_like_pattern(self.cleaned_data.get("key", "")):
+        key = self.cleaned_data.get("key", self.instance.key)  # Only the form for a new limit has the key.
+        is_new_choice = self.instance._state.adding or self.instance.pattern
+        if is_new_choice and not is_pattern and looks_like_pattern(key):
             raise forms.ValidationError(
                 _(
                     "To limit each key with a prefix, end the prefix with * and select this option. To limit "
@@ -55,6 +60,27 @@ class LimitForm(EditForm):
                 )
             )
         return is_pattern
+
+    def clean(self) -> None:
+        super().clean()
+        key = self.cleaned_data.get("key")
+        is_unasked = key and not self.errors and key != self.cleaned_data["asked_about"]
+        if is_unasked and (source := Limit.objects.find_source(key)):
+            self._offer_inherited(key, source)
+
+    def _offer_inherited(self, key: str, source: Limit) -> None:
+        """Fill in the pattern's numbers that a new limit would lift, and ask whether to keep them."""
+        given = {name: value for name in NUMBERS if (value := self.cleaned_data[name]) is not None}
+        data: Any = self.data.copy()  # type: ignore[attr-defined]
+        text = _(
+            "The pattern %s sets this value today. Save again to keep it, or clear the field to lift it."
+        )
+        for name, value in inherit(source, given).items():
+            if name not in given and value is not None:
+                data[name] = self.fields[name].prepare_value(value)
+                self.add_error(name, text % source.key)
+        data["asked_about"] = key
+        self.data = data
 
 
 @admin.register(Limit)
@@ -71,7 +97,15 @@ class LimitAdmin(DeclarableAdmin):
         return () if obj is None else ("key",)
 
     def get_fieldsets(self, request: HttpRequest, obj: Limit | None = None) -> Any:
-        return [(None, {"fields": self.get_fields(request, obj), "description": self.explain_read_only(obj)})]
+        fields = [*NUMBERS, "pattern", "key"] if obj else ["key", *NUMBERS, "pattern", "asked_about"]
+        return [(None, {"fields": fields, "description": self.explain_read_only(obj)})]
+
+    def get_changeform_initial_data(self, request: HttpRequest) -> dict[str, Any]:
+        """If the URL names the key, start from the numbers that apply to it today."""
+        initial: dict[str, Any] = super().get_changeform_initial_data(request)
+        key = initial.get("key", "")
+        source = Limit.objects.find_source(key) if statements.is_storable(key) else None
+        return {**inherit(source, {}), **initial}
 
     def get_urls(self) -> list[Any]:
         view = require_POST(self._change_hold)

@@ -83,7 +83,7 @@ class QueueAdmin(DeclarableAdmin):
 
     def find_reason_to_keep(self, row: Queue) -> str:
         """Keep a queue that is in use. Its next run would create it again, without its pause and limits."""
-        if row.code_owned:
+        if row.declared_in:
             return self.explain_read_only(row)
         if row.name == DEFAULT_QUEUE:
             return _("This is the default queue.")

@@ -99,6 +99,9 @@ class ScheduleAdmin(EditableAdmin):
     def has_delete_permission(self, request: HttpRequest, obj: Schedule | None = None) -> bool:
         return not (obj and self.find_reason_to_keep(obj)) and super().has_delete_permission(request, obj)
 
+    def explain_read_only(self, row: Schedule | None) -> str:
+        return str(DECLARED) if row and row.code_owned else ""
+
     def find_reason_to_keep(self, row: Schedule) -> str:
         return str(DECLARED) if row.code_owned and is_in_code(row) else ""
 
@@ -114,7 +117,7 @@ class ScheduleAdmin(EditableAdmin):
             fields += ["attributes"] if "attributes" in obj.options else []
         fields += ["run_options", *(name for name in TIMES if name != "zone" or may_change or obj.cron)]
         return [
-            (None, {"fields": FOUND, "description": DECLARED if obj.code_owned else ""}),
+            (None, {"fields": FOUND, "description": self.explain_read_only(obj)}),
             ("", {"fields": fields}),
         ]
 

@@ -35,6 +35,9 @@ class Adapter(Protocol):
 
     limit_key_prefix: str  # With the name of a task appended, this is the task's limit key.
 
+    def list_rate_limits(self) -> dict[str, dict[str, Any]]:
+        """Map the limit key of each task that has a rate limit to the options of that limit."""
+
     def get_body(self) -> object:
         """Return the one workflow function that executes all of this adapter's tasks."""
 

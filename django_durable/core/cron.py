@@ -59,8 +59,11 @@ class Cron:
         raise never_matches(self.expression)
 
     def in_words(self) -> str:
-        is_alike_everywhere = self.follows_elapsed_time and set(self._parsed.parts[3:]) == {"*"}
-        return describe(self._parsed) + ("" if is_alike_everywhere else f" ({self.zone.key})")
+        is_hourly = self.follows_elapsed_time and set(self._parsed.parts[3:]) == {"*"}
+        year = datetime.now(UTC).year
+        seasons = [datetime(year, month, 1, tzinfo=UTC).astimezone(self.zone) for month in (1, 7)]
+        is_same_as_utc = is_hourly and all(each.minute == 0 for each in seasons)
+        return describe(self._parsed) + ("" if is_same_as_utc else f" ({self.zone.key})")
 
     def _wall_times(self, local: datetime) -> Iterator[datetime]:
         """Iterate over the naive times after `local` that match the expression, ignoring clock changes."""

@@ -38,7 +38,8 @@ def time_zone(name: object) -> ZoneInfo:
         zones, typed = _list_zones(), name.strip().lower().replace(" ", "_")
         if typed in zones:
             return ZoneInfo(zones[typed])
-        hint = did_you_mean(zones.get(closest(typed, zones) or "")) or hint
+        if not re.search(r"[-+]_?\d", typed):  # The closest name to an offset would mean another time.
+            hint = did_you_mean(zones.get(closest(typed, zones) or "")) or hint
     raise InvalidOption(f"unknown time zone {quoted(name)}{hint}")
 
 

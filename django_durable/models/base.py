@@ -11,6 +11,7 @@ from django.db.models import Q
 from django.db.models.functions import Coalesce
 
 from django_durable.core import compat
+from django_durable.core.conf import settings
 from django_durable.core.durations import LONGEST_DURATION, in_seconds
 from django_durable.core.validators import (
     check_boolean,
@@ -45,6 +46,10 @@ class Settable(models.Model):
         notify_workers(using, ANYTHING)
         return deleted
 
+    @classmethod
+    def list_options(cls) -> list[AnyField]:
+        return [field for field in cls._meta.concrete_fields if field.editable and not field.primary_key]
+
 
 class Declarable(Settable):
     """The base class of queues and limits, which the settings can declare. See `models.sync`."""
@@ -56,11 +61,26 @@ class Declarable(Settable):
         abstract = True
 
     @property
-    def read_only_reason(self) -> str | None:
-        return f"it is declared in DURABLE[{self.setting!r}], so change it there" if self.code_owned else None
+    def is_in_settings(self) -> bool:
+        return self.pk in getattr(settings(), self.setting.lower())
+
+    @property
+    def declared_in(self) -> str | None:
+        """Where the row is declared, or None if it can be edited.
+
+        `code_owned` isn't enough, because a service that doesn't declare the row clears it when it migrates.
+        """
+        return f"DURABLE[{self.setting!r}]" if self.code_owned or self.is_in_settings else None
+
+
+def refuse_if_declared(row: Declarable) -> None:
+    if row.declared_in and not row._state.adding:
+        reason = f"it is declared in {row.declared_in}, so change it there and run `migrate`"
+        raise InvalidLimit(f"{row._meta.verbose_name} {row.pk!r}", reason)
 
 
 M = TypeVar("M", bound=Settable)
+D = TypeVar("D", bound=Declarable)
 
 
 class PinnedQuerySet(models.QuerySet[M]):
@@ -89,7 +109,7 @@ class PinnedQuerySet(models.QuerySet[M]):
     delete.alters_data = True  # type: ignore[attr-defined]
 
 
-class SettableQuerySet(PinnedQuerySet[M]):
+class SettableQuerySet(PinnedQuerySet[D]):
     fields_by_option: ClassVar[Mapping[str, str]] = {}  # options that are not named like their field
 
     @property
@@ -100,13 +120,13 @@ class SettableQuerySet(PinnedQuerySet[M]):
         """
         return self if compat.get_explicit_database(self) else self.using(routing.current())
 
-    def build(self, what: str, key: str, given: Mapping[str, Any]) -> M:
+    def build(self, what: str, key: str, given: Mapping[str, Any]) -> D:
         """Return an unsaved row with these options. Raise InvalidLimit, naming `what`, if it is invalid."""
         row = self.model(pk=key)
         self._fill(what, row, self._convert(what, given))
         return row
 
-    def upsert(self, key: str, given: Mapping[str, Any]) -> M:
+    def upsert(self, key: str, given: Mapping[str, Any]) -> D:
         """Create or update the row whose primary key is `key`, and return it.
 
         `given` maps option names to their new values. Other options are left unchanged.
@@ -122,9 +142,10 @@ class SettableQuerySet(PinnedQuerySet[M]):
                 raise
             return rows._upsert(what, key, values)  # Another transaction has created the row in the meantime.
 
-    def _upsert(self, what: str, key: str, values: Mapping[str, Any]) -> M:
+    def _upsert(self, what: str, key: str, values: Mapping[str, Any]) -> D:
         with transaction.atomic(using=self.db):
             row = self.select_for_update(no_key=True).filter(pk=key).first() or self.model(pk=key)
+            refuse_if_declared(row)
             self._fill(what, row, values)
             if row._state.adding:
                 row.save(using=self.db, force_insert=True)
@@ -133,10 +154,8 @@ class SettableQuerySet(PinnedQuerySet[M]):
                 row.save(using=self.db, update_fields=[*values, *stamps])
         return row
 
-    def _fill(self, what: str, row: M, values: Mapping[str, Any]) -> None:
+    def _fill(self, what: str, row: D, values: Mapping[str, Any]) -> None:
         """Assign the values to the row's fields. Raise InvalidLimit if the row can't be saved with them."""
-        if reason := getattr(row, "read_only_reason", None):
-            raise InvalidLimit(what, reason)
         for name, value in values.items():
             setattr(row, name, value)
         try:
@@ -146,11 +165,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
 
     def _convert(self, what: str, given: Mapping[str, Any]) -> dict[str, Any]:
         """Convert options to {field name: value}. Raise InvalidLimit for an unknown or invalid option."""
-        fields = {
-            each.name: each
-            for each in self.model._meta.concrete_fields
-            if each.editable and not each.primary_key
-        }
+        fields = {each.name: each for each in self.model.list_options()}
         options: dict[str, str] = {}
         for option in given:
             name = self.fields_by_option.get(option, option)

@@ -37,6 +37,7 @@ from django_durable.models.base import (
     at_least_one,
     complete_rate,
     counted,
+    refuse_if_declared,
     valid_period,
 )
 from django_durable.models.fields import KeyField
@@ -46,6 +47,7 @@ lazy from django_durable.database.notifications import ANYTHING, RUNS_AND_TIMERS
 lazy from django_durable.database.retry import after_attempt, retry_on_outage
 
 INVALID_PATTERN = "A pattern must end with *, and contain no other *."
+PATTERN_WITH_PLACEHOLDER = "A placeholder such as {id} matches no key. End the pattern with * before it."
 AMBIGUOUS_KEY = (
     "this would limit only that exact key. To limit each key with a prefix, end the prefix with * and set "
     "pattern to True (--pattern). If you mean the exact key, set pattern to False (--no-pattern)"
@@ -57,6 +59,8 @@ NO_HOLD_ON_PATTERN = (
 UNIX_TIME = 1_000_000_000  # A hold this long (31 years) is probably a Unix timestamp passed by mistake.
 # The holds with this prefix are pauses of workflows (see `pause`). No limit key can contain a tab.
 PAUSE_PREFIX = "pause\t"
+NUMBERS = ("max_running", "max_starts", "window")
+PLACEHOLDER = re.compile(r"\{[\w.]+\}")
 LATE_WAITER = timedelta(minutes=1)
 
 
@@ -69,7 +73,23 @@ def validate_key(value: str) -> None:
 
 def looks_like_pattern(key: str) -> bool:
     """Return whether a key seems to stand for many, like "customer:*" and "customer:{customer_id}"."""
-    return re.search(r"\*|\{[\w.]+\}", key) is not None
+    return "*" in key or PLACEHOLDER.search(key) is not None
+
+
+def find_pattern(key: str, patterns: Iterable[Limit]) -> Limit | None:
+    """Return the pattern that would limit a key if the key had no limit of its own."""
+    matching = [each for each in patterns if each.key != key and key.startswith(each.key[:-1])]
+    return max(matching, key=lambda each: len(each.key), default=None)
+
+
+def inherit(source: Limit | None, options: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Complete the options of a limit with the numbers of `source`, so that it lifts none by omitting it."""
+    if source is None:
+        return options
+    given = {LimitQuerySet.fields_by_option.get(name, name): value for name, value in options.items()}
+    has_rate = given.get("max_starts", source.max_starts) is not None
+    names = NUMBERS if has_rate else ["max_running"]
+    return {name: getattr(source, name) for name in names if name not in given} | dict(options)
 
 
 class LimitInUse(NamedTuple):
@@ -204,9 +224,9 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         * `rate_limit` (or `max_starts`): how many runs or steps may start in each period.
         * `rate_period` (or `per`): that period, as a timedelta or a number of seconds.
 
-        Omitted values are left unchanged, and None removes a value. Raise InvalidLimit if a value is invalid,
-        or if the key is declared in `DURABLE["LIMITS"]`. `update()` and `bulk_create()` bypass this
-        validation, except for the table's constraints.
+        Omitted values are left unchanged, so a new limit copies them from the pattern that has applied so
+        far. None removes a value. Raise InvalidLimit if a value is invalid, or if the key is declared in
+        `DURABLE["LIMITS"]`. `update()` and `bulk_create()` obey only the table's constraints.
 
         With `pattern=True`, the key must end with `*`. The limit then applies separately to each key with
         that prefix, unless that key has a limit of its own or matches a longer pattern. A new key that
@@ -220,7 +240,13 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
             Limit.objects.set("stripe", rate_limit=100, rate_period=60)
             Limit.objects.set("account:*", pattern=True, concurrency=2)
         """
-        return self.upsert(check_identifier("limit key", key), limits)
+        key = check_identifier("limit key", key)
+        return self.upsert(key, inherit(self.find_source(key), limits))
+
+    def find_source(self, key: str) -> Limit | None:
+        """Return the pattern that limits a key, or None if there is none or the key has its own limit."""
+        rows = self.here
+        return None if rows.filter(pk=key).exists() else find_pattern(key, rows.filter(pattern=True))
 
     def _fill(self, what: str, row: Limit, values: Mapping[str, Any]) -> None:
         super()._fill(what, row, values)
@@ -234,9 +260,10 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
     def clear(self, key: str) -> bool:
         """Remove the concurrency limit and rate limit of a limit key, and return whether it had any."""
         limit = self.here.filter(pk=check_identifier("limit key", key)).first()
-        if limit is not None and (reason := limit.read_only_reason):
-            raise InvalidLimit(f"limit {key!r}", reason)
-        return limit is not None and bool(limit.delete()[0])
+        if limit is None:
+            return False
+        refuse_if_declared(limit)
+        return bool(limit.delete()[0])
 
     async def aclear(self, key: str) -> bool:
         """The async version of `clear()`."""
@@ -461,9 +488,16 @@ class Limit(Declarable):
     def as_limits(self) -> ScopeLimits:
         return ScopeLimits(self.max_running, None, self.max_starts, self.window)
 
+    @property
+    def declared_in(self) -> str | None:
+        is_rate_of_task = self.code_owned and _is_key_of_task(self.key) and not self.is_in_settings
+        return "@task(rate_limit=…)" if is_rate_of_task else super().declared_in
+
     def clean(self) -> None:
         if self.pattern and not (self.key.endswith("*") and self.key.count("*") == 1):
             raise ValidationError({"pattern": INVALID_PATTERN})
+        if self.pattern and PLACEHOLDER.search(self.key):
+            raise ValidationError({"pattern": PATTERN_WITH_PLACEHOLDER})
         if all(number is None for number in self.as_limits):
             raise ValidationError({"max_running": "Set a concurrency limit, a rate limit, or both."})
         if (self.max_starts is None) != (self.window is None):

@@ -1,22 +1,25 @@
 """Brings the tables up to date with the settings, and repairs them after `loaddata`.
 
-DURABLE['QUEUES'] and DURABLE['LIMITS'] are written after each `migrate`, and when a worker or `drain()`
-starts. A declared row is owned by the code, so its limits are reset each time. A row that is no longer
-declared keeps its limits, and becomes editable again.
+Declared limits belong to `migrate`. A starting worker can't tell whether its settings are newer than the
+database or older, or whether another service declares a row. So it only creates the rows that are missing.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+import logging
+import sys
+from collections.abc import Iterator, Mapping
+from datetime import timedelta
 from functools import partial
-from typing import Any
+from typing import Any, TextIO
 
 from django.apps import apps as installed
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections, router, transaction
-from django.db.models import Q
 from django.db.models.signals import post_save, pre_save
 
 from django_durable.core import compat
+from django_durable.core.adapters import adapters
 from django_durable.core.conf import settings
+from django_durable.core.durations import in_words
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing
 from django_durable.declarations.registry import workflows
@@ -24,11 +27,18 @@ from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue
 from django_durable.models.base import Declarable, SettableQuerySet
+from django_durable.models.limit import find_pattern, inherit
 from django_durable.models.workflow import WorkflowStatus
 lazy from django_durable.database.notifications import ANYTHING, notify_workers
 lazy from django_durable.models.repair import repair_database
 
 FOREIGN_XID = 2**63 - 1  # a transaction id that no server reaches
+NOT_APPLIED = (
+    "The database has other values for the %s than this worker declares, and they stay in force. Unless this "
+    "worker has older code, run `manage.py migrate` to change %s."
+)
+
+logger = logging.getLogger("django_durable.worker")
 
 
 def declared_queues() -> list[Queue]:
@@ -41,15 +51,37 @@ def declared_limits() -> list[Limit]:
     return [_build(Limit.objects.all(), "limit key", *each) for each in settings().limits.items()]
 
 
-def sync_limits(using: str) -> None:
-    """Write the default queue, the declared queues of this database, and the declared limits of keys."""
-    queues, limits = _get_declared_queues(using), declared_limits()
+def sync_limits(using: str) -> list[str]:
+    """Write the declared queues and limits, and release those that are no longer declared.
+
+    Return a sentence about each existing row that has changed. The others aren't written, because claims
+    can't use a limit while its row is locked.
+    """
     create_missing_queues(using)
-    _write(Queue.objects.using(using), queues)
-    _write(Limit.objects.using(using), limits)
+    reports = []
+    for row, stored in _pair_with_stored(using):
+        if stored is None:
+            if row.is_in_settings:  # Only a worker creates the limit of a Celery task, so tests have none.
+                row.save(using=using)
+            continue
+        if changes := _list_changes(stored, row):
+            reports.append(f"Changed the {_name(row)}: {changes}.")
+        if changes or not stored.code_owned:
+            row.save(using=using, update_fields=["code_owned", *(field.name for field in row.list_options())])
+    queues, limits = Queue.objects.using(using), Limit.objects.using(using)
+    for rows in (
+        queues.exclude(pk__in=[queue.name for queue in _get_declared_queues(using)]),
+        limits.exclude(pk__in=[*settings().limits, *_list_task_rates()]),
+    ):
+        for released in rows.filter(code_owned=True):
+            rows.filter(pk=released.pk).update(code_owned=False)
+            reports.append(f"This code doesn't declare the {_name(released)}, which keeps its values.")
+    return reports
 
 
-def sync_limits_after_migrate(*, using: str, apps: Any = installed, **_: object) -> None:
+def sync_limits_after_migrate(
+    *, using: str, apps: Any = installed, verbosity: int = 1, stdout: TextIO | None = None, **_: object
+) -> None:
     """Call `sync_limits()`, provided that this database has the tables in their current form."""
     try:
         columns = {field.name for field in apps.get_model("durable", "Limit")._meta.fields}
@@ -57,7 +89,20 @@ def sync_limits_after_migrate(*, using: str, apps: Any = installed, **_: object)
         return  # All of the app's migrations have been unapplied.
     is_current = columns == {field.name for field in Limit._meta.fields}
     if is_current and connections[using].vendor == "postgresql" and router.allow_migrate_model(using, Limit):
-        sync_limits(using)
+        for report in sync_limits(using):
+            if verbosity:
+                (stdout or sys.stdout).write(f"{report}\n")
+
+
+def check_limits(using: str) -> None:
+    """Create the declared queues and limits that are missing, and log an error for each that differs."""
+    for row, stored in _pair_with_stored(using):
+        if stored is None:
+            type(row)._default_manager.using(using).bulk_create([row], ignore_conflicts=True)
+            logger.info("Created the declared %s", _name(row), extra={"event": "limit_created"})
+        elif changes := _list_changes(stored, row):
+            logger.error(NOT_APPLIED, _name(row), changes, extra={"event": "limit_not_applied"})
+    create_missing_queues(using)
 
 
 def create_missing_queues(using: str) -> None:
@@ -104,17 +149,49 @@ def _build[D: Declarable](rows: SettableQuerySet[D], kind: str, key: str, limits
     return row
 
 
-def _write[D: Declarable](rows: SettableQuerySet[D], declared: Sequence[D]) -> None:
-    """Write only the rows that differ, because claims can't use a limit while its row is locked."""
-    options = [each.name for each in rows.model._meta.fields if each.editable and not each.primary_key]
-    stored = rows.filter(Q(code_owned=True) | Q(pk__in=[row.pk for row in declared])).in_bulk()
-    for row in declared:
-        values = {name: getattr(row, name) for name in (*options, "code_owned")}
-        old = stored.pop(row.pk, None)
-        if old is None or any(getattr(old, name) != value for name, value in values.items()):
-            rows.update_or_create(pk=row.pk, defaults=values)
-    if stored:
-        rows.filter(pk__in=stored).update(code_owned=False)
+def _pair_with_stored(using: str) -> list[tuple[Declarable, Declarable | None]]:
+    """Return each declared queue and limit of this database, with its stored row if it has one."""
+    queues, limits = _get_declared_queues(using), Limit.objects.using(using)
+    stored_queues = Queue.objects.using(using).in_bulk([queue.name for queue in queues])
+    pairs: list[tuple[Declarable, Declarable | None]] = [(q, stored_queues.get(q.name)) for q in queues]
+
+    declared = [limit.key for limit in declared_limits()]
+    patterns = limits.filter(pattern=True).in_bulk()
+    task_rates = _list_task_rates()
+    stored_limits = limits.in_bulk([*declared, *task_rates])
+    # A limit inherits from patterns that are shorter than itself, so those have to be complete first.
+    for key in sorted({*declared, *task_rates}, key=lambda key: (len(key.removesuffix("*")), "*" not in key)):
+        source = find_pattern(key, patterns.values())
+        if key in settings().limits:
+            options = inherit(source, settings().limits[key])
+        else:
+            options = inherit(stored_limits.get(key, source), task_rates[key])
+        row = _build(limits, "limit key", key, options)
+        if row.pattern:
+            patterns[key] = row
+        pairs.append((row, stored_limits.get(key)))
+    return pairs
+
+
+def _list_task_rates() -> dict[str, dict[str, Any]]:
+    return {key: rate for adapter in adapters for key, rate in adapter.list_rate_limits().items()}
+
+
+def _list_changes(old: Declarable, new: Declarable) -> str:
+    """Return text such as "concurrency from 4 to 1", or "" if the rows have the same options."""
+    return ", ".join(
+        f"{field.verbose_name} from {_format(before)} to {_format(after)}"
+        for field in new.list_options()
+        if (before := getattr(old, field.name)) != (after := getattr(new, field.name))
+    )
+
+
+def _format(value: object) -> str:
+    return in_words(value) if isinstance(value, timedelta) else str(value)
+
+
+def _name(row: Declarable) -> str:
+    return f"{row._meta.model_name} {row.pk!r}"
 
 
 def register() -> None:

@@ -25,14 +25,13 @@ from django_durable import run_logs
 from django_durable.database import statements
 from django_durable.database.connections import try_connecting
 from django_durable.database.errors import ErrorKind, classify_error, is_misconfigured
-from django_durable.database.locks import impatient_transaction, report_lock
 from django_durable.database.prepared import is_behind_pooler
 from django_durable.database.triggers import require_triggers
 from django_durable.declarations.registry import isolated_steps, workflows
 from django_durable.exceptions.messages import first_line
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.repair import repair_worker_databases
-from django_durable.models.sync import sync_limits
+from django_durable.models.sync import declared_limits, declared_queues
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool.event_loop import DATABASE_THREADS
 from django_durable.worker.signals import StopRequests
@@ -92,31 +91,18 @@ def wait_for_migrations(using: str, requests: StopRequests, timeout: float = MIG
         requests.wait(CHECK_INTERVAL)
 
 
-def prepare_database(using: str, requests: StopRequests) -> None:
-    """Check that the triggers exist, repair the database after a restore, and write the declared limits.
+def prepare_database(using: str) -> None:
+    """Check the declared limits and the triggers, and repair the database after a restore.
 
     Raise ImproperlyConfigured if a problem can't be fixed automatically.
     """
+    declared_queues()
+    declared_limits()
     require_triggers(using)
     try:
         repair_worker_databases(using)
-        _wait_to_sync_limits(using, requests)
     except DatabaseError as error:  # such as on a standby that has yet to be promoted
         logger.info(REPAIR_POSTPONED, using, first_line(error), extra={"event": "repair_postponed"})
-
-
-def _wait_to_sync_limits(using: str, requests: StopRequests) -> None:
-    """Write the declared limits together. If a row is locked, log by whom, and try again until it is free."""
-    while not requests.wants_stop:
-        try:
-            with impatient_transaction(using):
-                return sync_limits(using)
-        except OperationalError as error:
-            if classify_error(error) not in (ErrorKind.TIME_LIMIT, ErrorKind.CONFLICT):
-                raise
-        report_lock("A change to the declared limits, and so this worker's start,", None, using)
-        requests.wait(CHECK_INTERVAL)
-    return None
 
 
 def wait_until_prepared(using: str, requests: StopRequests) -> None:
@@ -127,7 +113,7 @@ def wait_until_prepared(using: str, requests: StopRequests) -> None:
     is_logged = False
     while not requests.wants_stop:
         try:
-            return prepare_database(using, requests)
+            return prepare_database(using)
         except OperationalError:  # The database is down, and the worker will wait for it.
             return None
         except ImproperlyConfigured as error:

@@ -169,7 +169,8 @@ class TestQueueLimits:
         self, admin_client
     ):
         queue = QueueFactory.create(code_owned=True, concurrency=4)
-        assert admin_client.post(page(queue), {**EMPTY, "concurrency": 9}).status_code == 403
+        response = admin_client.post(page(queue), {**EMPTY, "concurrency": 9}, follow=True)
+        assert "Nothing was changed." in response.text
         queue.refresh_from_db()
         assert queue.concurrency == 4
         html = admin_client.get(page(queue)).content.decode()

@@ -125,7 +125,7 @@ def test_a_schedule_can_be_paused_and_triggered_from_its_page(admin_client):
 def test_a_schedule_declared_in_code_is_read_only(admin_client):
     schedules.set("nightly", "reports.night", cron="0 3 * * *", kwargs={"shop": 1})
     Schedule.objects.update(code_owned=True)
-    assert admin_client.post(f"{LIST}nightly/change/", FORM).status_code == 403
+    assert "Nothing was changed." in admin_client.post(f"{LIST}nightly/change/", FORM, follow=True).text
     assert "declared in the code" in admin_client.get(f"{LIST}nightly/change/").content.decode()
 
 

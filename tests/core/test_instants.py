@@ -94,3 +94,9 @@ def test_the_name_of_a_time_zone_ignores_case_and_a_typo_gets_a_suggestion():
     assert [time_zone(name).key for name in ("utc", "america/new york")] == ["UTC", "America/New_York"]
     with pytest.raises(InvalidOption, match="did you mean 'Europe/Berlin'"):
         time_zone("Europe/Berln")
+
+
+@pytest.mark.parametrize("offset", ["UTC+2", "GMT-5", "utc + 2"])
+def test_an_offset_is_not_taken_for_a_misspelled_zone(offset):
+    with pytest.raises(InvalidOption, match='use a name such as "Europe/Berlin"'):
+        time_zone(offset)

@@ -1,6 +1,7 @@
 """DURABLE["LIMITS"] declares the limits of keys, by the same rules as DURABLE["QUEUES"]."""
 
 from datetime import timedelta
+from functools import partial
 
 import pytest
 from django.core.exceptions import ImproperlyConfigured
@@ -12,11 +13,10 @@ from django.test.utils import CaptureQueriesContext
 from django_durable import control
 from django_durable.checks import check_settings
 from django_durable.exceptions import InvalidLimit
-from django_durable.models import Executor, Limit, Queue
+from django_durable.models import Limit, Queue
 from django_durable.models.limit import read_holds
 from django_durable.testing import drain
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
-from django_durable.worker.signals import StopRequests
 from django_durable.worker.startup import prepare_database
 from tests.support.commands import durable_limits
 from tests.testapp.workflows import echo
@@ -24,19 +24,13 @@ from tests.testapp.workflows import echo
 pytestmark = pytest.mark.django_db
 
 
-def migrate():
-    emit_post_migrate_signal(verbosity=0, interactive=False, db="default", plan=[])
+def migrate(verbosity=0):
+    emit_post_migrate_signal(verbosity=verbosity, interactive=False, db="default", plan=[])
 
 
 def start_worker():
-    prepare_database("default", StopRequests())
-
-
-def register_worker():
-    """Start a worker whose database was down at first."""
-    heartbeat = Heartbeat(Registration(using="default", lease=30))
-    heartbeat.renew_or_register()
-    return heartbeat
+    prepare_database("default")
+    Heartbeat(Registration(using="default", lease=30)).renew_or_register()
 
 
 @pytest.fixture
@@ -52,7 +46,7 @@ def read_rows():
     return list(Limit.objects.values_list("key", "max_running", "max_starts", "window", "code_owned"))
 
 
-@pytest.mark.parametrize("write", [migrate, start_worker, register_worker, drain])
+@pytest.mark.parametrize("write", [migrate, drain])
 def test_declarations_are_written_changed_and_released(declare, write):
     Limit.objects.set("stripe", concurrency=9)
     Limit.objects.set("manual", concurrency=4)
@@ -80,21 +74,64 @@ def test_a_declared_pattern_limits_each_key_that_has_no_limit_of_its_own(setting
     assert drain() == 4
 
 
-def test_a_worker_neither_locks_nor_writes_limits_that_are_up_to_date(declare):
+def test_migrate_neither_locks_nor_writes_limits_that_are_up_to_date(declare):
     declare({"stripe": {"rate_limit": 5, "rate_period": 0.1}}, QUEUES={"mail": {"polling_interval": 0.1}})
     with CaptureQueriesContext(connection) as queries:
-        start_worker()
+        migrate()
     about_limits = [each["sql"] for each in queries if "code_owned" in each["sql"]]
-    assert [("UPDATE" in text, text.split()[0]) for text in about_limits] == [(False, "SELECT")] * 2
+    assert {("UPDATE" in text, text.split()[0]) for text in about_limits} == {(False, "SELECT")}
 
 
-def test_an_old_worker_that_registers_again_keeps_the_limits_of_a_newer_one(declare, settings):
-    heartbeat = declare({"stripe": {"concurrency": 5}}, register_worker)
-    declare({"stripe": {"concurrency": 1}})
-    settings.DURABLE = {"LIMITS": {"stripe": {"concurrency": 5}}}
-    Executor.objects.all().delete()
-    heartbeat.renew_or_register()
-    assert (Executor.objects.count(), Limit.objects.get().max_running) == (1, 1)
+def test_migrate_names_each_value_that_it_changes_and_each_row_that_it_releases(declare, capsys):
+    declare({"stripe": {"concurrency": 1}, "github": {"concurrency": 2}})
+    declare({"stripe": {"concurrency": 4, "rate_limit": 5, "rate_period": 60}}, partial(migrate, verbosity=1))
+    assert [line for line in capsys.readouterr().out.splitlines() if " limit " in line] == [
+        "Changed the limit 'stripe': concurrency from 1 to 4, rate limit from None to 5, "
+        "rate period from None to 1 min.",
+        "This code doesn't declare the limit 'github', which keeps its values.",
+    ]
+
+
+@pytest.mark.parametrize("concurrency", [1, 9])
+def test_a_starting_worker_changes_no_limit_and_says_how_to_apply_its_own(declare, caplog, concurrency):
+    declare({"stripe": {"concurrency": 4}}, migrate)
+    Queue.objects.set("mail", concurrency=4)
+    limits = {"concurrency": concurrency}
+    declare({"stripe": limits}, QUEUES={"mail": limits})
+    assert (Limit.objects.get().max_running, Queue.objects.get(name="mail").concurrency) == (4, 4)
+    errors = [record.message for record in caplog.records if record.levelname == "ERROR"]
+    assert [f"migrate` to change concurrency from 4 to {concurrency}." in each for each in errors] == [
+        True
+    ] * 2
+    migrate()
+    assert {Limit.objects.get().max_running, Queue.objects.get(name="mail").concurrency} == {concurrency}
+
+
+def test_a_limit_stays_read_only_for_its_site_after_another_service_has_migrated(declare, settings):
+    declare({"stripe": {"concurrency": 4}}, migrate)
+    declare({}, migrate)
+    settings.DURABLE = {"LIMITS": {"stripe": {"concurrency": 4}}}
+    with pytest.raises(InvalidLimit, match="declared in"):
+        Limit.objects.set("stripe", concurrency=1)
+
+
+@pytest.mark.parametrize("write", [migrate, start_worker])
+def test_a_declared_limit_takes_the_values_that_it_omits_from_its_pattern(declare, write, caplog):
+    Limit.objects.set("a:*", pattern=True, rate_limit=2, rate_period=60)
+    limits = {
+        "a:eu:7": {"rate_limit": 1, "rate_period": 60},
+        "a:eu:8": {"concurrency": 9, "rate_limit": None},
+        "a:eu:*": {"pattern": True, "concurrency": 3},
+    }
+    declare(limits, write)
+    minute = timedelta(minutes=1)
+    assert sorted(read_rows())[1:] == [
+        ("a:eu:*", 3, 2, minute, True),
+        ("a:eu:7", 3, 1, minute, True),
+        ("a:eu:8", 9, None, None, True),
+    ]
+    start_worker()
+    assert "migrate" not in caplog.text
 
 
 def test_a_declared_limit_can_be_held_but_not_changed(declare, admin_client):
@@ -107,8 +144,8 @@ def test_a_declared_limit_can_be_held_but_not_changed(declare, admin_client):
             durable_limits(*arguments)
     page = "/admin/durable/limit/stripe/"
     assert "LIMITS" in admin_client.get(f"{page}change/").text
-    assert admin_client.post(f"{page}change/", {"max_running": 6}).status_code == 403
-    assert admin_client.post(f"{page}delete/", {"post": "yes"}).status_code == 403
+    for address, data in ((f"{page}change/", {"max_running": 6}), (f"{page}delete/", {"post": "yes"})):
+        assert "Nothing was changed. These limits are" in admin_client.post(address, data, follow=True).text
     action = {"action": "delete_selected", "_selected_action": "stripe", "post": "yes"}
     assert "Nothing was deleted" in admin_client.post("/admin/durable/limit/", action).text
     admin_client.post("/admin/durable/limit/hold/", {"key": "stripe", "duration": "1h"})
@@ -127,6 +164,7 @@ def test_a_declared_limit_can_be_held_but_not_changed(declare, admin_client):
         ({"stripe": {"concurrency": 1, "pattern": True}}, "must end with *"),
         ({"customer:*": {"concurrency": 1}}, "set pattern to True"),
         ({"customer:{customer_id}": {"concurrency": 1}}, "set pattern to True"),
+        ({"customer:{id}*": {"concurrency": 1, "pattern": True}}, "matches no key"),
         ({7: {"concurrency": 1}}, "limit key"),
     ],
 )

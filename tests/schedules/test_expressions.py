@@ -111,3 +111,10 @@ def test_a_description_agrees_with_the_times():
 
 def test_the_description_names_the_zone_if_the_days_depend_on_it():
     assert Cron("0 * * * mon", "Asia/Tokyo").in_words().endswith("on Monday (Asia/Tokyo)")
+
+
+def test_an_hourly_expression_names_its_zone_if_that_moves_the_minute():
+    words = [
+        Cron("0 * * * *", zone).in_words() for zone in ("Asia/Kathmandu", "Australia/Lord_Howe", "Asia/Tokyo")
+    ]
+    assert [each.partition("(")[2] for each in words] == ["Asia/Kathmandu)", "Australia/Lord_Howe)", ""]

@@ -350,13 +350,9 @@ def test_an_uncommitted_duplicate_enqueue_delays_a_run_but_an_uncommitted_messag
     assert held.result() == 1
 
 
-def test_a_worker_says_why_it_cannot_write_a_changed_limit_and_starts_afterwards(
-    start_worker, settings, caplog
-):
+def test_a_locked_queue_whose_declaration_has_changed_does_not_delay_a_worker(start_worker, settings):
     Queue.objects.create(name="mail", concurrency=1)
     settings.DURABLE = {"QUEUES": {"mail": {"concurrency": 2}}}
-    with left_open(control.pause, "mail") as pid:
+    with left_open(control.pause, "mail"):
         start_worker()
-        until(lambda: "declared limits" in caplog.text and f"server process {pid}" in caplog.text)
-    assert echo.enqueue(1).result(timeout=30) == 1
-    assert Queue.objects.get(name="mail").concurrency == 2
+        assert echo.enqueue(1).result(timeout=30) == 1

@@ -33,6 +33,9 @@ class CeleryAdapter:
     kwargs_pattern = f'"kwargsrepr": ?{JSON_STRING}'
     limit_key_prefix = limits.KEY_PREFIX
 
+    def list_rate_limits(self) -> dict[str, dict[str, Any]]:
+        return limits.list_rate_limits()
+
     def get_body(self) -> object:
         return run_task
 

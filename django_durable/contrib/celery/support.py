@@ -107,7 +107,9 @@ COMMANDS = {
     **reported("disable_events enable_events heartbeat", EVENTS),
     **reported("memdump memsample objgraph", "Attach a memory profiler to the worker."),
     **reported("pool_restart shutdown", "Send TERM to the worker."),
-    **reported("rate_limit time_limit", "Set the option on the task, and restart the workers."),
+    **reported(
+        "rate_limit time_limit", "Set the option on the task, run `migrate`, and restart the workers."
+    ),
     **reported("revoke_by_stamped_headers terminate", "Use revoke(), or django_durable.control.cancel()."),
 }
 

@@ -11,7 +11,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.contrib import integration
 from django_durable.contrib.celery import checks, support
-from django_durable.contrib.celery.executing import limits, pool, runs
+from django_durable.contrib.celery.executing import pool, runs
 from django_durable.contrib.celery.project import get_app, get_bootsteps, import_tasks, uses_adapter
 from django_durable.contrib.celery.results import waits
 from django_durable.contrib.celery.results.backend import Backend
@@ -61,8 +61,6 @@ def start_process(**_: Any) -> None:
     if not pool.is_prefork_worker():  # As on Celery, only a process that executes tasks sends the signals.
         app.loader.init_worker_process()
         signals.worker_process_init.send(sender=gethostname())
-    if not integration.is_task_process():
-        limits.write_rate_limits()
 
 
 def stop_process(**_: Any) -> None:

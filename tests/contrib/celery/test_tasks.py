@@ -16,6 +16,7 @@ from celery.exceptions import Reject, TaskRevokedError, TimeLimitExceeded, Worke
 from celery.exceptions import TimeoutError as CeleryTimeoutError
 from django.core.management import call_command
 from django.core.management.commands import flush
+from django.core.management.sql import emit_post_migrate_signal
 from django.db import transaction
 from django.db.models.functions import Now
 from django.utils import timezone, translation
@@ -24,7 +25,7 @@ from kombu import Exchange, Queue
 from kombu.exceptions import ContentDisallowed
 
 from django_durable import control, retrieve, step, workflow
-from django_durable.exceptions import NeedsStep, NeedsWorkflow, StepTimeout
+from django_durable.exceptions import InvalidLimit, NeedsStep, NeedsWorkflow, StepTimeout
 from django_durable.instrumentation import subscribe
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.runs import caller_context
@@ -634,3 +635,16 @@ def test_a_task_can_call_a_step_unless_that_needs_a_record(app, needs):
         assert (result.state, calls) == ("FAILURE", ["task"])
         with pytest.raises(NeedsWorkflow, match=f"task '.*use_{needs}' called .*test_tasks.py"):
             retrieve(result.id).result()
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_only_migrate_changes_the_limit_of_a_tasks_rate(monkeypatch, caplog):
+    call_command("run_queues", "--burst", "--slots=1")
+    with pytest.raises(InvalidLimit, match=r"declared in @task\(rate_limit"):
+        Limit.objects.set("celery:limited", rate_limit=9)
+    monkeypatch.setattr(project.limited, "rate_limit", "5/s")
+    call_command("run_queues", "--burst", "--slots=1")
+    assert (Limit.objects.get().max_starts, "rate limit from 1 to 5" in caplog.text) == (1, True)
+    emit_post_migrate_signal(verbosity=0, interactive=False, db="default", plan=[])
+    assert Limit.objects.get().max_starts == 5

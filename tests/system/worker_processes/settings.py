@@ -1,5 +1,6 @@
 """Settings for worker processes. The lease is short, so that recovery is quick."""
 
+import json
 import os
 
 from tests.settings import *  # noqa: F403 (settings are read by name)
@@ -7,6 +8,7 @@ from tests.settings import *  # noqa: F403 (settings are read by name)
 LEASE = float(os.environ.get("DURABLE_LEASE", "2"))
 SUSPEND_AFTER = float(os.environ.get("DURABLE_SUSPEND_AFTER", "2"))
 DURABLE = {"LEASE": LEASE, "POLL_INTERVAL": 0.2, "SUSPEND_AFTER": SUSPEND_AFTER}
+DURABLE |= json.loads(os.environ.get("DURABLE_DECLARATIONS", "{}"))
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 
 if "DURABLE_POOL" in os.environ:

@@ -7,10 +7,8 @@ from typing import Any
 
 from celery.utils.time import rate
 
-from django_durable import control
 from django_durable.contrib import integration
 from django_durable.contrib.celery.project import get_app
-from django_durable.models import Limit
 
 KEY_PREFIX = "celery:"
 
@@ -48,12 +46,11 @@ def get_limit_key(task: Any) -> str | None:
     return f"{KEY_PREFIX}{task.name}" if is_limited else None
 
 
-def write_rate_limits() -> None:
+def list_rate_limits() -> dict[str, dict[str, Any]]:
+    limits = {}
     for task in list(get_app().tasks.values()):
         if key := get_limit_key(task):
             per_second = rate(task.rate_limit)
             starts = max(int(per_second), 1)  # Celery spreads the starts evenly, so the window must be short.
-            for alias in control.databases():
-                limits = Limit.objects.using(alias)
-                if not limits.filter(pk=key, code_owned=True).exists():  # DURABLE["LIMITS"] takes precedence.
-                    limits.set(key, rate_limit=starts, rate_period=starts / per_second)
+            limits[key] = {"rate_limit": starts, "rate_period": starts / per_second}
+    return limits
