@@ -99,6 +99,7 @@ def check_limits(using: str) -> None:
     for row, stored in _pair_with_stored(using):
         if stored is None:
             type(row)._default_manager.using(using).bulk_create([row], ignore_conflicts=True)
+            notify_workers(using, ANYTHING)
             logger.info("Created the declared %s", _name(row), extra={"event": "limit_created"})
         elif changes := _list_changes(stored, row):
             logger.error(NOT_APPLIED, _name(row), changes, extra={"event": "limit_not_applied"})

@@ -49,7 +49,7 @@ def test_a_queue_that_is_named_like_a_relative_path_can_be_managed(hands, name):
     hands.click("link", name, ".messagelist", exact=True)
     hands.sees(f"Queue {name}")
     hands.open(f"{ADMIN}queue/?q=.").click("link", name, "#result_list", exact=True)
-    hands.click("link", "Delete")
+    hands.click("button", "Delete")
     hands.click("button", "Yes")
     hands.sees("was deleted successfully")
     assert not Queue.objects.filter(name=name).exists()
