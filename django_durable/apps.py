@@ -153,7 +153,7 @@ class DurableConfig(AppConfig):
         from django_durable import checks, logs
         from django_durable.database import routing, sessions, tenants
         from django_durable.declarations.registry import workflows
-        from django_durable.models import sync
+        from django_durable.models import loaded_runs
         from django_durable.payloads import model_references
 
         model_references.register()
@@ -161,7 +161,7 @@ class DurableConfig(AppConfig):
         connection_created.connect(set_up, weak=False, dispatch_uid="django_durable.intervals")
         if tenants.is_installed() and apps.is_installed("django.contrib.contenttypes"):
             compat.cache_content_types_by_schema()
-        sync.register()
+        loaded_runs.register()
         logs.connect()
         workflows.register_finder(_find_declaration)
         discovery.import_early()

@@ -1,4 +1,4 @@
-"""Brings the tables up to date with the settings, and repairs them after `loaddata`.
+"""Writes the queues and limits that the code declares.
 
 Declared limits belong to `migrate`. A starting worker can't tell whether its settings are newer than the
 database or older, or whether another service declares a row. So it only creates the rows that are missing.
@@ -8,15 +8,12 @@ import logging
 import sys
 from collections.abc import Iterator, Mapping
 from datetime import timedelta
-from functools import partial
 from typing import Any, TextIO
 
 from django.apps import apps as installed
 from django.core.exceptions import ImproperlyConfigured
-from django.db import connections, router, transaction
-from django.db.models.signals import post_save, pre_save
+from django.db import connections, router
 
-from django_durable.core import compat
 from django_durable.core.adapters import adapters
 from django_durable.core.conf import settings
 from django_durable.core.durations import in_words
@@ -28,11 +25,8 @@ from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue
 from django_durable.models.base import Declarable, SettableQuerySet
 from django_durable.models.limit import find_pattern, inherit
-from django_durable.models.workflow import WorkflowStatus
 lazy from django_durable.database.notifications import ANYTHING, notify_workers
-lazy from django_durable.models.repair import repair_database
 
-FOREIGN_XID = 2**63 - 1  # a transaction id that no server reaches
 NOT_APPLIED = (
     "The database has other values for the %s than this worker declares, and they stay in force. Unless this "
     "worker has older code, run `manage.py migrate` to change %s."
@@ -67,16 +61,19 @@ def sync_limits(using: str) -> list[str]:
         if changes := _list_changes(stored, row):
             reports.append(f"Changed the {_name(row)}: {changes}.")
         if changes or not stored.code_owned:
-            row.save(using=using, update_fields=["code_owned", *(field.name for field in row.list_options())])
-    queues, limits = Queue.objects.using(using), Limit.objects.using(using)
-    for rows in (
-        queues.exclude(pk__in=[queue.name for queue in _get_declared_queues(using)]),
-        limits.exclude(pk__in=[*settings().limits, *_list_task_rates()]),
-    ):
-        for released in rows.filter(code_owned=True):
-            rows.filter(pk=released.pk).update(code_owned=False)
-            reports.append(f"This code doesn't declare the {_name(released)}, which keeps its values.")
+            values = {field.name: getattr(row, field.name) for field in row.list_options()}
+            rows = type(row)._default_manager.using(using)
+            rows.update_or_create(pk=row.pk, defaults={**values, "code_owned": True})
+    reports += _release_others(Queue.objects.using(using), [each.pk for each in _get_declared_queues(using)])
+    reports += _release_others(Limit.objects.using(using), [*settings().limits, *_list_task_rates()])
     return reports
+
+
+def _release_others(rows: SettableQuerySet[Any], declared: list[str]) -> list[str]:
+    """Make the rows that aren't declared editable again, and return a sentence about each."""
+    released = list(rows.filter(code_owned=True).exclude(pk__in=declared))
+    rows.filter(pk__in=[row.pk for row in released]).update(code_owned=False)
+    return [f"This code doesn't declare the {_name(row)}, which keeps its values." for row in released]
 
 
 def sync_limits_after_migrate(
@@ -193,29 +190,3 @@ def _format(value: object) -> str:
 
 def _name(row: Declarable) -> str:
     return f"{row._meta.model_name} {row.pk!r}"
-
-
-def register() -> None:
-    pre_save.connect(_mark_loaded_run, sender=WorkflowStatus, dispatch_uid="django_durable.loaded_runs")
-    post_save.connect(_on_run_saved, sender=WorkflowStatus, dispatch_uid="django_durable.loaded_runs")
-
-
-def _mark_loaded_run(instance: WorkflowStatus, raw: bool, **_: Any) -> None:
-    """Mark a queued run from a fixture, so that `repair_database()` gives it a new transaction id.
-
-    With the fixture's old id, a running worker would not notice that the run is new.
-    """
-    if raw and instance.enqueued_xid is not None:
-        instance.enqueued_xid = FOREIGN_XID
-
-
-def _on_run_saved(raw: bool, using: str, **_: Any) -> None:
-    hooks = compat.list_commit_hooks(connections[using])
-    if raw and not any(getattr(hook, "func", None) is adopt_loaded_runs for hook in hooks):
-        transaction.on_commit(partial(adopt_loaded_runs, using), using=using)
-
-
-def adopt_loaded_runs(using: str) -> None:
-    """Repair the database after `loaddata` has inserted runs, and notify the workers of them."""
-    repair_database(using)
-    notify_workers(using, ANYTHING)
