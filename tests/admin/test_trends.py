@@ -1,9 +1,12 @@
 """The tab "Trends" and `durable_workflows trends`, on stored runs with known times."""
 
 import re
+import struct
 from contextlib import closing
 from datetime import UTC, datetime, timedelta
 from html import unescape
+from io import BytesIO
+from zoneinfo import ZoneInfo
 
 import pytest
 from django.contrib.auth.models import Permission, User
@@ -11,6 +14,7 @@ from django.core.management import CommandError
 from django.db import connection
 from django.db.models import F
 from django.urls import reverse
+from django.utils import timezone
 
 from django_durable import Status, workflow
 from django_durable.admin.runs import trends as trends_page
@@ -46,6 +50,12 @@ FROM generate_series(1, %(count)s) AS number, generate_series(1, %(runs)s) AS n,
         now() - (n - (number - 0.5) / %(count)s) * %(every)s::interval AS at
 ) AS of_row
 """
+
+
+@pytest.fixture
+def few_counted(monkeypatch):
+    """A period is counted from a sample as soon as it is timed from one."""
+    monkeypatch.setattr(trends_module, "MAX_COUNTED", 1)
 
 
 def finished(name="shop.job", *, ago=60, work=1, wait=2, **columns):
@@ -90,9 +100,11 @@ def test_each_period_has_the_figures_of_the_runs_that_finished_in_it():
     assert report["jobs"][1]["current"] == {
         "runs": 20,
         "is_complete": True,
+        "failures": 0,
         "failure_share": 0,
         "failed_status": None,
         "slowest": runs[-1].id,
+        "is_timed_by_sample": False,
         "working_runs": 20,
         "working_total": 210,
         "working_median": 10,
@@ -160,16 +172,16 @@ def test_a_queue_is_marked_if_keep_has_deleted_all_runs_of_one_of_its_jobs():
 
 @pytest.mark.parametrize("zone", ["America/Chicago", "Asia/Tokyo"])
 def test_the_periods_end_now_in_a_project_without_time_zone_support(settings, zone):
-    insert_many("shop.busy", 10)
-    finished(schedule_name="nightly")
+    insert_many("shop.busy", 30)
+    finished(schedule_name="nightly", work=1000)
     settings.TIME_ZONE, settings.USE_TZ = zone, False
-    report = read_trends("--period=hour", "--sample=10")
+    report = read_trends("--period=hour", "--sample=1")
     for time in (report["current"]["until"], report["oldest_success"]):
         assert abs(datetime.fromisoformat(time) - datetime.now(UTC)) < timedelta(minutes=30)
     assert (report["jobs"][0]["name"], report["jobs"][0]["current"]["runs"]) == ("shop.job", 1)
 
 
-@pytest.mark.usefixtures("new_tables")
+@pytest.mark.usefixtures("new_tables", "few_counted")
 def test_a_sample_is_marked_and_includes_scheduled_runs_but_gives_no_figures_for_rare_jobs():
     insert_many("shop.busy", 3000)
     insert_many("shop.minutely", 300, schedule="minutely")
@@ -180,7 +192,9 @@ def test_a_sample_is_marked_and_includes_scheduled_runs_but_gives_no_figures_for
     report, jobs = read_trends("--sample=500"), get_jobs("--sample=500")
     assert (report["current"]["one_in"], report["previous"]["one_in"]) == (7, 1)
     assert jobs["shop.busy"]["current"]["runs"] == pytest.approx(3000, rel=0.3)
-    assert jobs["shop.busy"]["current"]["working_total"] == jobs["shop.busy"]["current"]["runs"]
+    assert jobs["shop.busy"]["current"]["working_total"] == pytest.approx(
+        jobs["shop.busy"]["current"]["runs"]
+    )
     assert jobs["shop.minutely"]["current"]["runs"] == 300
     assert "shop.rare" not in jobs or jobs["shop.rare"]["current"]["runs"] is None
     assert next(iter(jobs)) == "shop.nightly"
@@ -192,7 +206,7 @@ def test_a_sample_is_marked_and_includes_scheduled_runs_but_gives_no_figures_for
     assert "rare jobs" in trends("--sample=500")
 
 
-@pytest.mark.usefixtures("new_tables")
+@pytest.mark.usefixtures("new_tables", "few_counted")
 def test_only_the_busiest_schedules_are_sampled_if_there_are_too_many_scheduled_runs(monkeypatch):
     monkeypatch.setattr(trends_module, "SAMPLE", 500)
     insert_many("shop.poll", 4000, schedule="poll")
@@ -203,7 +217,7 @@ def test_only_the_busiest_schedules_are_sampled_if_there_are_too_many_scheduled_
     assert jobs["shop.poll"]["current"]["runs"] % 9 == 0  # Each run that was read stands for nine.
 
 
-@pytest.mark.usefixtures("new_tables")
+@pytest.mark.usefixtures("new_tables", "few_counted")
 def test_similar_schedules_share_a_sample_that_leaves_out_other_queues_and_rare_occurrences(monkeypatch):
     monkeypatch.setattr(trends_module, "SAMPLE", 500)
     insert_schedules("customer", count=100, runs=48, every="1 hour")
@@ -214,10 +228,12 @@ def test_similar_schedules_share_a_sample_that_leaves_out_other_queues_and_rare_
     assert report["current"]["one_in"] == 12  # The other two kinds leave 402 of the 500 runs to 4,800.
     assert queues["urgent"]["runs"] == 48
     assert queues["default"]["runs"] == pytest.approx(2400, rel=0.2)
-    assert queues["default"]["working_total"] == queues["default"]["runs"] - 1 + 5 * HOUR
+    assert queues["default"]["working_total"] == pytest.approx(
+        queues["default"]["runs"] - 1 + 5 * HOUR, rel=0.3
+    )
 
 
-@pytest.mark.usefixtures("new_tables")
+@pytest.mark.usefixtures("new_tables", "few_counted")
 def test_runs_before_the_periods_do_not_thin_out_the_sample_of_daily_schedules(monkeypatch):
     monkeypatch.setattr(trends_module, "SAMPLE", 500)
     insert_many("shop.busy", 1000)
@@ -225,7 +241,7 @@ def test_runs_before_the_periods_do_not_thin_out_the_sample_of_daily_schedules(m
     assert get_jobs("--sample=500", "--period=hour")["shop.sync"]["current"]["runs"] == 20
 
 
-@pytest.mark.usefixtures("new_tables")
+@pytest.mark.usefixtures("new_tables", "few_counted")
 def test_a_burst_in_one_period_does_not_thin_out_the_schedules_of_the_other(monkeypatch):
     monkeypatch.setattr(trends_module, "SAMPLE", 500)
     insert_many("shop.busy", 1000)
@@ -239,7 +255,7 @@ def test_a_burst_in_one_period_does_not_thin_out_the_schedules_of_the_other(monk
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("new_tables")
+@pytest.mark.usefixtures("new_tables", "few_counted")
 def test_the_sample_is_chosen_through_indexes():
     insert_many("shop.busy", 20_000)
     finished(schedule_name="nightly")
@@ -250,7 +266,114 @@ def test_the_sample_is_chosen_through_indexes():
     assert report["current"]["one_in"] == pytest.approx(100, rel=0.3)
     assert report["queues"][0]["current"]["runs"] == pytest.approx(20_000, rel=0.4)
     assert {name for rows, name, _ in reads if rows > 1000} == {"durable_settled"}
-    assert read_trends()["current"]["one_in"] == 7
+    assert read_trends()["current"]["one_in"] == 5
+
+
+def fail_every(name, nth):
+    ids = WorkflowStatus.objects.filter(name=name).order_by("completed_at").values_list("pk", flat=True)
+    WorkflowStatus.objects.filter(pk__in=list(ids)[::nth]).update(status=Status.ERROR, error="{}", attempt=1)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("new_tables")
+def test_a_busy_job_does_not_crowd_out_the_others(admin_client):
+    for name, count in (("busy", 27_000), ("flaky", 200), ("broken", 120)):
+        insert_many(name, count)
+    fail_every("flaky", 20)
+    fail_every("broken", 1)
+    for _ in range(12):
+        finished("slowed", work=2)
+        finished("slowed", work=0.1, ago=1.5 * HOUR)
+    jobs = get_jobs("--period=hour")
+    found = {name: (row["current"]["runs"], row["current"]["failure_share"]) for name, row in jobs.items()}
+    assert found == {"busy": (27_000, 0), "flaky": (200, 0.05), "broken": (120, 1), "slowed": (12, 0)}
+    assert [jobs["slowed"][key]["working_median"] for key in ("previous", "current")] == [0.1, 2]
+    assert jobs["busy"]["current"]["working_total"] == pytest.approx(27_000)
+    rows = admin_client.get(PAGE, {"period": "hour"}).text.split("<tr>")
+    (slowed,), (busy,) = ([row for row in rows if f"name={name}&" in row] for name in ("slowed", "busy"))
+    assert ("▲" in slowed, "≈ 2" in slowed, "≈ 1.0 s" in busy, ">27,000<" in busy) == (
+        True,
+        False,
+        True,
+        True,
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("new_tables")
+def test_failures_are_counted_in_full_if_the_successes_are_counted_from_a_sample():
+    for name, count in (("busy", 20_000), ("rare", 30), ("cancelled", 5000)):
+        insert_many(name, count)
+    WorkflowStatus.objects.filter(name="cancelled").update(status=Status.CANCELLED, error="{}")
+    fail_every("busy", 200)
+    fail_every("rare", 10)
+    jobs = {name: row["current"] for name, row in get_jobs("--sample=25").items()}
+    assert (jobs["busy"]["failures"], jobs["rare"]["failures"]) == (100, 3)
+    assert jobs["busy"]["failure_share"] == pytest.approx(0.005, rel=0.3)
+    # Too few of its successes were read to give a share, or a median that isn't that of its failures.
+    assert (jobs["rare"]["failure_share"], jobs["rare"]["working_median"]) == (None, None)
+    assert re.search(r"rare +≈ 3\+ +3 runs", trends("--sample=25"))
+
+
+def test_a_median_is_not_given_if_most_runs_cannot_be_timed():
+    late = {"status": Status.CANCELLED, "deadline": datetime.now(UTC) - timedelta(hours=1)}
+    for name, columns in (("slow", late), ("unwanted", {"status": Status.CANCELLED})):
+        finished(name)
+        for _ in range(3):
+            finished(name, **columns)
+    medians = {name: row["current"]["working_median"] for name, row in get_jobs().items()}
+    assert medians == {"slow": None, "unwanted": 1}
+    assert "≈ 1.0 s" in trends()
+
+
+def test_a_renamed_job_is_compared_with_its_runs_under_the_old_name():
+    workflow(name="shop.new", aliases=["shop.job"])(lambda: None)
+    finished("shop.new", work=5)
+    finished(ago=25 * HOUR)
+    (row,) = read_trends()["jobs"]
+    assert (row["name"], row["previous"]["working_median"], row["current"]["working_median"]) == (
+        "shop.new",
+        1,
+        5,
+    )
+
+
+def test_the_page_says_how_many_rows_it_leaves_out(admin_client, monkeypatch):
+    monkeypatch.setattr(trends_page, "MAX_ROWS", 1, raising=False)
+    for name in "abc":
+        finished(name)
+    assert "2 more rows" in admin_client.get(PAGE).text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("shift", [1, -1], ids=["spring", "autumn"])
+def test_weeks_have_the_same_length_across_a_change_of_the_clocks(admin_client, monkeypatch, shift):
+    now = datetime.now(UTC)
+    zone = zone_that_changes(now - timedelta(days=3), hours=shift)
+    monkeypatch.setattr(timezone, "get_default_timezone", lambda: zone)
+    assert timezone.localtime(now).utcoffset() == timedelta(hours=shift)
+    for hours in range(3 * 168):
+        status = Status.ERROR if hours % 8 == 0 else Status.SUCCESS
+        finished(ago=(hours + 0.5) * HOUR, work=3 if hours < 168 else 1, status=status)
+    row = get_jobs("--period=week")["shop.job"]
+    for key, work in (("current", 3), ("previous", 1)):
+        assert (row[key]["runs"], row[key]["failure_share"], row[key]["working_median"]) == (168, 1 / 8, work)
+    html = admin_client.get(PAGE, {"period": "week"}).text
+    links = re.findall(r'href="([^"]*name=shop.job[^"]*)"', html)
+    listed = [admin_client.get(unescape(link)).context["cl"].result_count for link in links]
+    assert (listed, "▲" in html) == ([168, 168, 21, 21], True)
+    throughput, _failures = admin_client.get("/admin/durable/?failures=week").context["durable"]["charts"]
+    bars = re.findall(r'href="([^"]*)".*?: (\d+)</title>', throughput.bars)
+    assert {count for _link, count in bars[:-1]} == {"3"}
+    for link, _count in bars[29:35]:  # those around the change
+        assert admin_client.get(unescape(link)).context["cl"].result_count == 3
+
+
+def zone_that_changes(at, hours):
+    """Return a time zone that is UTC until `at`, and `hours` ahead of it afterwards."""
+    header = struct.pack(">4s16x6l", b"TZif", 0, 0, 0, 1, 2, 4)
+    data = struct.pack(">lBlBBlBB4s", int(at.timestamp()), 1, 0, 0, 0, hours * HOUR, 0, 0, b"LOC")
+    return ZoneInfo.from_file(BytesIO(header + data), key="Local")
 
 
 def test_the_command_handles_an_empty_table_and_rejects_an_empty_sample():

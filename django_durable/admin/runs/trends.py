@@ -24,6 +24,7 @@ from django_durable.inspection.trends import (
 from django_durable.runs.trends import PERIODS, collect_trends
 
 TIMEOUT = 8000  # milliseconds for each of three queries; web servers often give up after 30 seconds
+MAX_ROWS = 500  # of each table
 # A figure is highlighted if it has grown by half, and by at least this much.
 NOTABLE = {
     "runs": 20,
@@ -47,11 +48,9 @@ def trends_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
     }
     if (report := _collect_in_time(period, routing.current())) is not None:
         links = Links(site.name)
-        jobs = [_build_row(row, "name", report, links) for row in report["jobs"]]
-        tables = [(_("Tasks and workflows"), jobs)]
+        tables = [_build_table(_("Tasks and workflows"), report["jobs"], "name", report, links)]
         if may(request, "view_queue"):
-            queues = [_build_row(row, "queue", report, links) for row in report["queues"]]
-            tables.append((_("Queues"), queues))
+            tables.append(_build_table(_("Queues"), report["queues"], "queue", report, links))
         context |= {
             "columns": COLUMNS.values(),
             "tables": tables,
@@ -75,6 +74,14 @@ def _collect_in_time(period: str, using: str) -> dict[str, Any] | None:
         return None
 
 
+def _build_table(
+    heading: str, rows: list[dict[str, Any]], by: str, report: dict[str, Any], links: Links
+) -> tuple[str, list[dict[str, Any]], int]:
+    """Return a table's heading, its rows, and the number of rows that were left out."""
+    shown = [_build_row(row, by, report, links) for row in rows[:MAX_ROWS]]
+    return heading, shown, len(rows) - len(shown)
+
+
 def _build_row(row: dict[str, Any], by: str, report: dict[str, Any], links: Links) -> dict[str, Any]:
     """Return the template context for a job or a queue. `by` is the run list's filter for it."""
 
@@ -84,7 +91,7 @@ def _build_row(row: dict[str, Any], by: str, report: dict[str, Any], links: Link
         url = ""
         if column == "runs" and figures[column] != 0:
             url = links.runs(**filters)
-        elif column == "failure_share" and figures[column]:
+        elif column == "failure_share" and figures["failures"]:
             url = links.runs(**filters, status=figures["failed_status"])
         elif column == "working_p95" and figures[column] is not None:
             url = links.run(figures["slowest"])

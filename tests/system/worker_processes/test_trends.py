@@ -14,7 +14,7 @@ from django.core.management import call_command
 from django.db import connection
 from django.utils import timezone
 
-from django_durable import control, in_batches, instrumentation, sleep, step, workflow
+from django_durable import control, in_batches, instrumentation, sleep, step, workflow, workflow_id
 from django_durable.database.statements import ClockTimestamp
 from django_durable.inspection.history import Timeline
 from django_durable.models import StepOutput, WorkflowStatus
@@ -189,6 +189,24 @@ def test_work_and_waits_leave_out_sleeps_delays_and_the_time_between_attempts(ti
         due = (row.due_at or row.created_at).timestamp()
         began = min(begin for begin, _ in timed.periods[run.id] if begin >= due)
         assert figures["wait_median"] == pytest.approx(began - due, abs=TOLERANCE), name
+
+
+@pytest.mark.parametrize("pause", [0.1, PAUSE], ids=["in the worker", "suspended"])
+def test_work_includes_the_failed_attempts_of_steps(timed, pause):
+    @step(max_attempts=3, interval=pause, backoff=1)
+    def call(failures):
+        with timed.timing():
+            is_failing = len(timed.periods[workflow_id()]) < failures
+            time.sleep(0.5 if is_failing else 0.01)
+        if is_failing:
+            raise TimeoutError
+
+    flaky = workflow(name="flaky")(lambda failures: call(failures))
+    runs = [flaky.enqueue(failures) for failures in (0, 2, 2)]
+    finish_all()
+    figures, worked = get_figures("flaky"), sorted(add_up(timed, run) for run in runs)
+    assert figures["working_runs"] == 3
+    assert 0.9 < worked[1] - 0.05 < figures["working_median"] < worked[1] + TOLERANCE
 
 
 def test_the_wait_of_an_ordered_run_begins_with_its_turn(timed):
