@@ -21,7 +21,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.core.conf import settings
-from django_durable.core.headers import Headers
+from django_durable.core.headers import TASK_HEADER, Headers
 from django_durable.core.record_names import (
     BATCH_POSITION,
     CLOSE_STREAM,
@@ -546,7 +546,13 @@ class Timeline:
 
     def _list_last_periods(self) -> Iterator[Period]:
         run, progress, changed_at = self.run, self.last_progress, to_utc(self.run.updated_at)
-        if self.records and self.claimed_at:
+        if self.records and TASK_HEADER not in run.headers:
+            # Only the last claim is known. Before it, any gap between two calls may be a wait for other code.
+            since = min(
+                (each.completed_at for each in self.records if not self.is_copied(each)), default=progress
+            )
+            yield Period(since, self.claimed_at or changed_at, State.SUSPENDED)
+        elif self.records and self.claimed_at:
             yield Period(progress, self.claimed_at, State.SUSPENDED)
         if run.status == Status.ENQUEUED:
             yield Period(changed_at, self.end, State.QUEUED)
