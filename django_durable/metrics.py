@@ -100,7 +100,7 @@ class Fleet(Collector):
         yield from _collect_pauses(using)
         yield from _collect_limits(using)
         stuck = _gauge("limit_key_stuck_seconds", "How long the ordered runs have been stuck.", "limit_key")
-        for line in find_stuck_lines(using, patience=timedelta(minutes=1)):
+        for line in find_stuck_lines(using, timedelta(minutes=1), MAX_LIMITS):
             stuck.add_metric([line.key], line.stuck_for.total_seconds())
         yield stuck
         alive = Executor.objects.using(using).alive().filter(is_worker=True).count()

@@ -52,4 +52,5 @@ def _check_database(
 
 def _as_clause(problem: Problem) -> str:
     text = problem.text[0].lower() + problem.text[1:]
-    return "; ".join(part.removesuffix(".") for part in (text, problem.todo) if part)
+    more = "there are more of this kind" if problem.has_more else ""
+    return "; ".join(part.removesuffix(".") for part in (text, problem.todo, more) if part)

@@ -8,6 +8,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
+from django_durable.runs.stats import Tally
+
 GAP = "  "
 
 WIDTH = 30
@@ -21,7 +23,7 @@ def table(heads: Sequence[str], rows: Iterable[Sequence[object]]) -> list[str]:
     cells = [[printable(head) for head in heads], *[[_text(value) for value in row] for row in given]]
     widths = [max(map(_width, column)) for column in zip(*cells, strict=True)]
     numeric = [
-        all(value is None or type(value) in (int, float) for value in column)
+        all(value is None or type(value) in (int, float, Tally) for value in column)
         for column in zip(*given, strict=True)
     ] or [False] * len(heads)
     return [_line(line, widths, numeric) for line in cells]

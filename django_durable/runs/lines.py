@@ -9,8 +9,6 @@ from django_durable.core.durations import LONGEST_DURATION, in_whole_units
 from django_durable.database import statements
 from django_durable.models.pause import list_paused_names, read_pauses
 
-MAX_LINES = 10  # how many are returned; an outage of one service may hold up the runs of every key
-
 
 class StuckLine(NamedTuple):
     key: str  # the limit key, or the name of the schedule
@@ -29,16 +27,16 @@ class StuckLine(NamedTuple):
 
 
 def find_stuck_lines(
-    using: str, patience: timedelta, most: int = 10_000, *, of_schedules: bool = False
+    using: str, patience: timedelta, lines: int, most: int = 10_000, *, of_schedules: bool = False
 ) -> list[StuckLine]:
-    """Return the lines that have been stuck the longest, among the first `most` keys that have waiting runs.
+    """Return the `lines` keys that have been stuck the longest, among the first `most` with waiting runs.
 
     A run that has failed or snoozed holds its line up at once, and one that is queued or running after
     `patience`. Pauses, delays and other intended waits don't count. With `of_schedules`, look at the
     occurrences of unique jobs instead of ordered runs.
     """
     paused = list_paused_names(read_pauses(using)) or None
-    params = {"most": most, "lines": MAX_LINES, "patience": min(patience, LONGEST_DURATION), "paused": paused}
+    params = {"most": most, "lines": lines, "patience": min(patience, LONGEST_DURATION), "paused": paused}
     params["prefix"] = "deduplication " if of_schedules else "limit "
     return [
         StuckLine._make((*row, of_schedules)) for row in statements.fetch("select_stuck_lines", params, using)

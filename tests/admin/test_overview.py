@@ -14,6 +14,7 @@ from django_durable import Status, enqueue_by_name, recv, sleep, step, workflow
 from django_durable.admin import overview
 from django_durable.exceptions import StepRetriesExhausted
 from django_durable.models.executor import OBSTACLES
+from django_durable.runs import stats
 from django_durable.testing import drain, shift
 from tests.admin.runs import altered, run_in
 from tests.factories import ExecutorFactory, QueueFactory
@@ -175,7 +176,7 @@ def test_each_bar_of_the_charts_links_to_the_runs_that_it_counts(admin_client, m
 
 
 def test_capped_counts_are_shown_with_a_plus_sign(admin_client, mail, monkeypatch):
-    monkeypatch.setattr(overview, "MAX_CHARTED", 2)
+    monkeypatch.setattr(overview, "MAX_READ", 2)
     monkeypatch.setattr(overview, "MAX_COUNTED", 2)
     page = shown(admin_client)
     assert [(str(chart.total), chart.uncounted > 0) for chart in page["charts"]] == [
@@ -188,7 +189,8 @@ def test_capped_counts_are_shown_with_a_plus_sign(admin_client, mail, monkeypatc
 def test_the_page_says_so_if_only_the_newest_failures_were_grouped(admin_client, mail, monkeypatch):
     failed(ValueError("no"), ago=timedelta(minutes=40))
     assert "were grouped" not in admin_client.get(FRONT).text
-    monkeypatch.setattr(overview, "MAX_GROUPED", 1)
+    for module in (overview, stats):
+        monkeypatch.setattr(module, "MAX_READ", 1)
     assert "Only the newest 1 failures were grouped" in admin_client.get(FRONT).text
     assert all(str(row.count).endswith("+") for row in shown(admin_client)["failures"])
 

@@ -100,7 +100,7 @@ def test_neither_the_overview_nor_the_list_of_retrying_runs_scans_the_whole_tabl
             "select_queued_by_limit_key",
             "select_overdue_runs",
         ):
-            cursor.execute(f"EXPLAIN {sql.load(name)}", params | {"paused": None})
+            cursor.execute(f"EXPLAIN {sql.load(name)}", params | {"paused": None, "read": 1000})
             plans.append("\n".join(line for (line,) in cursor.fetchall()))
     for plan in plans:
         assert "Seq Scan on durable_workflow_status" not in plan, plan

@@ -13,11 +13,12 @@ from django.db.models import F
 
 from django_durable import Snooze, Status, control, gather, health, recv, schedules, sleep, step, workflow
 from django_durable.database import sql
-from django_durable.health.survey import Survey
+from django_durable.health.survey import MAX_AGE, Survey
 from django_durable.metrics import Fleet
 from django_durable.models import WorkflowStatus
 from django_durable.models.queue import Turn
-from django_durable.runs.lines import MAX_LINES
+from django_durable.runs.lines import find_stuck_lines
+from django_durable.runs.stats import MAX_EXPLAINED
 from django_durable.testing import drain, shift
 from django_durable.worker.maintenance.timers import enqueue_delayed
 from django_durable.worker.maintenance.turns import pass_turns
@@ -68,6 +69,10 @@ def age(seconds):
     shift(seconds)
     WorkflowStatus.objects.update(updated_at=F("updated_at") - timedelta(seconds=seconds))
     Turn.objects.update(granted_at=F("granted_at") - timedelta(seconds=seconds))
+
+
+def find_lines():
+    return find_stuck_lines("default", MAX_AGE, 10)
 
 
 def list_stuck(max_age=600):
@@ -135,9 +140,9 @@ def test_a_run_that_hangs_holds_up_its_line():
 
     @step(name="lines.hang")
     def hang():
-        seen.append(len(Survey("default").stuck_lines))
+        seen.append(len(find_lines()))
         age(1000)
-        seen.append(len(Survey("default").stuck_lines))
+        seen.append(len(find_lines()))
 
     line_up(declare(lambda: hang()))
     assert seen == [0, 1]
@@ -189,9 +194,9 @@ def test_a_wait_that_the_project_has_asked_for_is_no_problem(build):
 def test_the_end_of_a_long_wait_is_no_problem(build):
     line_up(build())
     age(DAY + 1)
-    assert Survey("default").stuck_lines == []
+    assert find_lines() == []
     enqueue_delayed("default")
-    assert Survey("default").stuck_lines == []
+    assert find_lines() == []
 
 
 def test_a_wait_for_a_message_after_a_delay_is_no_problem():
@@ -199,7 +204,7 @@ def test_a_wait_for_a_message_after_a_delay_is_no_problem():
     age(61)
     drain()
     age(DAY)
-    assert (head.status, Survey("default").stuck_lines) == (Status.WAITING, [])
+    assert (head.status, find_lines()) == (Status.WAITING, [])
 
 
 @pytest.mark.parametrize("kind", ["queue", "workflow"])
@@ -213,11 +218,11 @@ def test_a_paused_line_is_not_stuck(kind):
 def test_a_failing_run_holds_up_nothing_unless_a_run_behind_it_is_due():
     line_up(declare(lambda: post()), behind=0)
     age(3600)
-    assert Survey("default").stuck_lines == []
+    assert find_lines() == []
     echo.using(**ORDERED, delay=DAY).enqueue(1)
     age(3600)
     drain()
-    assert Survey("default").stuck_lines == []
+    assert find_lines() == []
 
 
 def test_a_long_line_is_fine_as_long_as_it_moves():
@@ -244,16 +249,16 @@ def test_a_schedule_whose_occurrences_pile_up_is_named_but_a_run_that_follows_is
     drain()
     [problem] = list_stuck()
     assert "the runs of schedule 'daily' have been stuck behind run 'sched-" in problem
-    assert Survey("default").stuck_lines == []
+    assert find_lines() == []
 
 
 def test_the_lines_that_have_been_stuck_the_longest_are_named():
     head = declare(lambda: post())
-    keys = [f"endpoint:{number}" for number in range(MAX_LINES + 2, 0, -1)]
+    keys = [f"endpoint:{number}" for number in range(MAX_EXPLAINED + 2, 0, -1)]
     for key in keys:
         head.using(limit_key=key, ordered=True).enqueue_many([((), {})] * 2)
         drain()
-    assert [line.key for line in Survey("default").stuck_lines] == keys[:MAX_LINES]
+    assert [problem.limit_key for problem in Survey("default").find_problems()] == keys[:MAX_EXPLAINED]
 
 
 @pytest.mark.parametrize("keys", [1, 500])

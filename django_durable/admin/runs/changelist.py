@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from django.contrib.admin import AdminSite
 from django.contrib.admin.options import IncorrectLookupParameters
@@ -283,6 +283,8 @@ class BoundedList(RowLinks):
     @property
     def tabs(self) -> list[StatusTab]:
         current, counts = self.chosen.filters.get("status"), self._count_tabs()
+        if current and counts:
+            counts[current] = cast(BoundedPaginator, self.paginator).tally
         statuses = [*TABS, current] if current in STATUS_NAMES and current not in TABS else TABS
         tabs = [StatusTab(gettext("All"), "", None, self._link_to_status(None), current is None)]
         for status in statuses:
@@ -384,7 +386,7 @@ class ListRows:
                 state=render_state(get_label(run, reasons[run.pk]), run.queue),
                 summary=summary,
                 context=self._render_context(run),
-                time=self._render_time(run, getattr(run, column)),
+                time=self._render_time(run, getattr(run, column) or run.created_at),
                 button=self._render_button(run, known) if known else "",
             )
 

@@ -29,7 +29,13 @@ class RunFilter(admin.SimpleListFilter):
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, Any]]:
         """Return the filter's choices, adding the value from the URL if it isn't one of them."""
-        choices = [] if self.offered is None else list(islice(self.offered(request), MAX_CHOICES))
+        choices = [] if self.offered is None else list(islice(self.offered(request), MAX_CHOICES + 1))
+        if len(choices) > MAX_CHOICES:
+            del choices[MAX_CHOICES:]
+            self.title = gettext("%(filter)s (first %(count)s)") % {
+                "filter": self.title,
+                "count": MAX_CHOICES,
+            }
         value = self.value()
         return choices if value is None or value in dict(choices) else [*choices, (value, value)]
 
@@ -50,7 +56,7 @@ def _list_spans(request: HttpRequest) -> Iterable[tuple[str, Any]]:
 
 
 def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
-    rows = statements.fetch("select_queue_names", {"most": MAX_CHOICES}, routing.current())
+    rows = statements.fetch("select_queue_names", {"most": MAX_CHOICES + 1}, routing.current())
     return ((name, name) for (name,) in rows)
 
 
@@ -65,7 +71,7 @@ def _list_workflows(request: HttpRequest) -> Iterable[tuple[str, Any]]:
 
 def _list_errors(request: HttpRequest) -> Iterable[tuple[str, Any]]:
     is_failed = request.GET.get("status") == Status.ERROR
-    names = list_failure_causes(routing.current(), MAX_CHOICES) if is_failed else []
+    names = list_failure_causes(routing.current(), MAX_CHOICES + 1) if is_failed else []
     return ((name, render_name(name)) for name in names)
 
 

@@ -14,7 +14,7 @@ from django.utils.text import capfirst
 from django_durable.core.instants import format_instant
 from django_durable.core.states import STATUSES
 from django_durable.database.statements import aware
-from django_durable.health.survey import MAX_EXAMINED, OVERDUE, Problem, Survey
+from django_durable.health.survey import OVERDUE, Problem, Survey
 from django_durable.management.arguments import format_age, parse_duration
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.details import format_queues, summarize_queues
@@ -25,8 +25,7 @@ from django_durable.runs.reasons.causes import Cause, format_error_type
 from django_durable.runs.stats import Tally, recent_failures
 from django_durable.schedules.management import is_in_code
 
-MAX_FAILURES = 10
-MAX_WORKERS = 20  # Only the newest workers are shown.
+MAX_ROWS = 20  # of each table of workers or failures
 CLEAR = "\x1b[H\x1b[2J"
 WORKERS = ("worker", "running", "slots", "uptime", "version", "queues")
 LOST_WORKERS = ("lost in the last day", "last heartbeat", "runs recovered")
@@ -76,7 +75,7 @@ def collect_status(using: str) -> dict[str, Any]:
     """
     survey = Survey(using)
     workers, counts = survey.workers, survey.counts
-    failures = sorted(recent_failures(using, MAX_EXAMINED).groups, key=lambda group: -group.times)
+    failures = recent_failures(using)
     return {
         "problems": [
             {
@@ -86,6 +85,7 @@ def collect_status(using: str) -> dict[str, Any]:
                 **({"limit_key": each.limit_key} if each.limit_key else {}),
                 "is_pause": each.is_pause,
                 "runs": each.runs.number,
+                "at_least": each.runs.is_partial,
                 "text": _describe_problem(each),
             }
             for each in survey.find_problems()
@@ -97,7 +97,7 @@ def collect_status(using: str) -> dict[str, Any]:
         "workers": _summarize_workers(workers.alive, using),
         "lost_workers": [
             {"worker": str(lost), "last_heartbeat": aware(lost.heartbeat_at).isoformat(), "runs": lost.runs}
-            for lost in LostWorker.objects.using(using).recent()[:MAX_WORKERS]
+            for lost in LostWorker.objects.using(using).recent()
         ],
         "queues": summarize_queues(survey),
         "next_schedule": _find_next_schedule(using),
@@ -106,10 +106,11 @@ def collect_status(using: str) -> dict[str, Any]:
                 "workflow": failed.workflow,
                 "error": failed.error,
                 "times": failed.times,
+                "at_least": failures.is_partial,
                 "last": failed.ago.total_seconds(),
                 "id": failed.last,
             }
-            for failed in failures[:MAX_FAILURES]
+            for failed in failures.groups
         ],
     }
 
@@ -129,7 +130,8 @@ def _describe_problem(problem: Problem) -> str:
         todo += (
             f" Use `manage.py durable_runs {'accept' if problem.command == 'accept' else 'list'} {filters}`."
         )
-    return " ".join(filter(None, [problem.text, affected, capfirst(todo)]))
+    more = "There are more of this kind, which are not listed." if problem.has_more else ""
+    return " ".join(filter(None, [problem.text, affected, capfirst(todo), more]))
 
 
 def _summarize_workers(alive: Sequence[Executor], using: str) -> list[dict[str, Any]]:
@@ -164,7 +166,7 @@ def _format_status(status: dict[str, Any]) -> Iterator[str]:
     yield f"{format_instant(now)}  {workers}"
     counts = {name: Tally(each["count"], each["at_least"]) for name, each in status["runs"].items()}
     yield (
-        ", ".join(f"{count} {name.replace('-', ' ')}" for name, count in counts.items() if count.number)
+        ", ".join(f"{count} {name.replace('-', ' ')}" for name, count in counts.items() if count != Tally(0))
         or "no runs"
     )
     yield ""
@@ -172,7 +174,7 @@ def _format_status(status: dict[str, Any]) -> Iterator[str]:
     yield ""
     yield from format_queues(status["queues"])
     tables: dict[tuple[str, ...], list[Sequence[object]]] = {
-        WORKERS: [_format_worker(worker, now) for worker in status["workers"][-MAX_WORKERS:]],
+        WORKERS: [_format_worker(worker, now) for worker in reversed(status["workers"])],
         LOST_WORKERS: [
             (lost["worker"], f"{_format_time_since(lost['last_heartbeat'], now)} ago", lost["runs"])
             for lost in status["lost_workers"]
@@ -182,7 +184,9 @@ def _format_status(status: dict[str, Any]) -> Iterator[str]:
     for heads, rows in tables.items():
         if rows:
             yield ""
-            yield from table(heads, rows)
+            yield from table(heads, rows[:MAX_ROWS])
+        if len(rows) > MAX_ROWS:
+            yield f"and {len(rows) - MAX_ROWS} more, which `--format json` lists"
     if schedule := status["next_schedule"]:
         at = datetime.fromisoformat(schedule["at"])
         late = f" (overdue by {format_age(now - at)})" if now - at > OVERDUE else ""
@@ -213,4 +217,5 @@ def _format_worker(worker: dict[str, Any], now: datetime) -> Sequence[object]:
 
 def _format_failure(failure: dict[str, Any]) -> Sequence[object]:
     latest = f"{format_age(timedelta(seconds=failure['last']))} ago"
-    return failure["workflow"], format_error_type(failure["error"]), failure["times"], latest, failure["id"]
+    runs = Tally(failure["times"], failure["at_least"])
+    return failure["workflow"], format_error_type(failure["error"]), runs, latest, failure["id"]

@@ -2,9 +2,11 @@
 -- come after all others, so this examines up to `most` runs in each of the two places.
 --   indexes    durable_stopped
 --   locks      nothing
---   returns    workflow, call or error class as JSON, whether arguments changed, whether held, count, oldest run's id,
---              and the different lists of changed parameters as JSON
-SELECT w.name, split_part({{stop_mark}}, ',"record":', 1), {{has_changed_arguments}}, w.needs_restart, count(*),
+--   returns    workflow, call or error class as JSON, whether arguments changed, whether any is held, count,
+--              whether some runs were not examined, oldest run's id, and the different lists of changed parameters as JSON
+SELECT w.name, split_part({{stop_mark}}, ',"record":', 1), {{has_changed_arguments}}, bool_or(w.needs_restart), count(*),
+    greatest(sum(count(*) FILTER (WHERE w.needs_restart)) OVER (), sum(count(*) FILTER (WHERE NOT w.needs_restart)) OVER ())
+        >= %(most)s,
     (array_agg(w.id ORDER BY w.created_at))[1],
     array_agg(DISTINCT split_part(split_part({{stop_mark}}, ',"parameters":', 2), '}', 1))
 FROM (
@@ -19,6 +21,6 @@ FROM (
         ORDER BY coalesce(w.delay_until, w.created_at) LIMIT %(most)s
     )
 ) AS w
-GROUP BY 1, 2, 3, 4
+GROUP BY 1, 2, 3
 ORDER BY 4 DESC, 5 DESC, 1, 2
 LIMIT %(groups)s
