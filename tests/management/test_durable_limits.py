@@ -156,7 +156,7 @@ from django_durable.models.limit import LimitInUse, LimitQuerySet
 from django_durable.management.commands import durable_limits
 durable_limits.read_holds = lambda using: {}
 durable_limits.count_waiting_steps = lambda using, by_limit=False: Counter()
-durable_limits.Survey.stuck_lines = []
+durable_limits.find_stuck_lines = lambda *arguments: []
 LimitQuerySet.filter = lambda self, **lookups: self.none()
 limits = [LimitInUse(f"key{n}", 1, 0, None, None, 0, 0) for n in range(%d)]
 LimitQuerySet.in_use = lambda self, keys=None: limits
