@@ -117,7 +117,7 @@ class Filters:
     limit: int | None = 100
 
     def __post_init__(self) -> None:
-        for name in (*COLUMNS, *CONDITIONS, "search"):
+        for name in (*COLUMNS, *CONDITIONS, "error", "search"):
             object.__setattr__(self, name, _check_strings(name, getattr(self, name)))
         for name in (f"{event}_{side}" for event in TIMESTAMPS for side in ("after", "before")):
             if getattr(self, name) is not None:
@@ -213,7 +213,6 @@ def _has_executor(executor: str) -> Q:
 # The other filters that match any of several strings, with the function that builds the condition for one.
 CONDITIONS: dict[str, Callable[[str], Q]] = {
     "status": has_status,
-    "error": has_error,
     "executor": _has_executor,
     "deduplication_id": lambda key: Q(deduplication_id=add_tenant(key)),
     "id_prefix": lambda prefix: Q(pk__startswith=prefix),
@@ -283,8 +282,12 @@ def build_condition(filters: Filters, using: str) -> Q:
         wanted &= is_about(build_row_keys(filters.about))
     if filters.attributes is not None:
         wanted &= has_attributes(filters.attributes)
+    retrying = RETRYING in (filters.status or ())
+    if filters.error is not None:
+        wanted &= reduce(
+            or_, (has_error(name, retrying=retrying) for name in _storable(filters.error)), NO_RUNS
+        )
     if filters.search is not None:
-        retrying = RETRYING in (filters.status or ())
         found = [_matches_term(term, using, retrying=retrying) for term in filters.search]
         wanted &= reduce(and_, found) if found else NO_RUNS
     return wanted

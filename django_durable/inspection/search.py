@@ -211,12 +211,15 @@ def _has_pair(pair: str) -> Q:
     return has_argument(name, value)
 
 
-def has_error(name: str) -> Q:
+def has_error(name: str, *, retrying: bool = False) -> Q:
     """Build a filter for the runs that failed with the given exception.
 
     A plain class name, such as "Declined", is compared with the error's root cause. A full path, such as
-    "shop:Declined", must match the type of the stored error itself.
+    "shop:Declined", must match the type of the stored error itself. With `retrying`, the filter also finds
+    the runs that are being retried because of it.
     """
+    if retrying:
+        return has_error(name) | _is_retrying(format_error_type(name))
     cause = Q(Exact(ErrorCause("error"), Value(format_error_type(name))))
     if ":" not in name:
         return cause & Q(status=Status.ERROR)

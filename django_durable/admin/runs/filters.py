@@ -19,6 +19,7 @@ from django_durable.core.options import EARLIEST, LATEST
 from django_durable.core.states import (
     ACTIVE,
     APPROVAL,
+    AWAITS_TURN,
     BACKLOG,
     EXTRA_ATTEMPT,
     IN_FLIGHT,
@@ -37,6 +38,7 @@ from django_durable.inspection.search import (
     BROAD,
     INDEXED,
     SCANNED,
+    has_error,
     matches_by_index,
     matches_search,
     split_search,
@@ -53,6 +55,7 @@ CHEAP = frozenset({"queue", "name", "version", "level", "interrupted"})
 STATUS_NAMES: dict[str, Any] = {
     **{str(status): label for status, label in LABELS.items()},
     APPROVAL: gettext_lazy("Waiting for approval"),
+    AWAITS_TURN: gettext_lazy("Awaiting its turn"),
     EXTRA_ATTEMPT: gettext_lazy("Extra attempt"),
     IN_FLIGHT: gettext_lazy("Counts toward limits"),
     BACKLOG: gettext_lazy("Backlog"),
@@ -66,6 +69,7 @@ STATUSES_OF_LABELS = {
     WITHOUT_CODE: {Status.DELAYED},
     UNDO_FAILED: {Status.ERROR, Status.CANCELLED, PARKED},
     APPROVAL: {Status.WAITING},
+    AWAITS_TURN: {Status.DELAYED},
     IN_FLIGHT: {Status.PENDING, Status.WAITING},
     BACKLOG: {Status.ENQUEUED, Status.WAITING},
     UNFINISHED: set(ACTIVE),
@@ -170,9 +174,12 @@ class ChosenRuns:
 
     def _build_condition(self, name: str, value: str, using: str) -> Q | None:
         """Return the query condition for the URL filter `name=value`, or None if nothing can match."""
+        retrying = self.filters.get("status") == RETRYING
+        if name == "error":
+            return has_error(value, retrying=retrying)
         if name == "q":
             # from_request() has already restricted the term to what the user may search.
-            return matches_search(value, using, retrying=self.filters.get("status") == RETRYING)
+            return matches_search(value, using, retrying=retrying)
         if (parsed := FILTERS[name].parse(value, self.at)) is None:
             return None
         condition = build_condition(Filters(**{FILTERS[name].argument: parsed}), using)
@@ -202,7 +209,8 @@ def is_sorted_by_end(filters: Mapping[str, str]) -> bool:
 
     That is the case if it is filtered by finish time, by error, or by an unsuccessful status (see BY_END).
     """
-    return filters.get("status") in BY_END or any(filters.get(name) for name in (*END_FILTERS, "error"))
+    status = filters.get("status") or (Status.ERROR if filters.get("error") else None)
+    return status in BY_END or any(filters.get(name) for name in END_FILTERS)
 
 
 def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> datetime | None:
