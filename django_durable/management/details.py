@@ -47,7 +47,7 @@ from django_durable.runs.reasons.causes import (
     has_timed_out,
 )
 from django_durable.runs.reasons.suspects import count_suspected_crashes
-from django_durable.runs.stats import queues_at_work
+from django_durable.runs.stats import MAX_COUNTED, Tally, queues_at_work
 
 PAYLOAD_CHARACTERS = 300  # characters shown of the input and the output
 MAX_STEPS = 50
@@ -295,7 +295,7 @@ def format_queues(queues: Sequence[dict[str, Any]]) -> list[str]:
     rows = [
         (
             f"{queue['queue']} (paused)" if queue["paused"] else queue["queue"],
-            queue["in_line"],
+            Tally(queue["in_line"], queue["in_line"] >= MAX_COUNTED),
             None if queue["oldest"] is None else format_age(timedelta(seconds=queue["oldest"])),
             *(queue["running"], queue["limit"], queue["workers"]),
             next(iter(queue["reasons"]), "Waiting for a free worker slot." if queue["in_line"] else ""),
