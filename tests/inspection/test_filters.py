@@ -10,7 +10,7 @@ import pytest
 from django.core.management import CommandError
 from django.utils import timezone
 
-from django_durable import Status, control, enqueue_by_name, workflow
+from django_durable import Options, Status, control, enqueue_by_name, workflow
 from django_durable.admin.runs import bulk
 from django_durable.core.states import ALL_STATUSES
 from django_durable.exceptions import InvalidOption
@@ -94,6 +94,8 @@ def test_every_name_of_a_status_selects_the_same_runs(select):
     records = StepOutput.objects.filter(workflow_id="extra", step__lt=0)
     records.update(output=records.get().output.replace('"why": null', '"why": "full_disk"'))
     run_in(Status.WAITING, id="asks", topic="approval 1")
+    for _ in range(2):
+        enqueue_by_name("admin.job", options=Options(limit_key="account", ordered=True))
     altered(run_in(Status.CANCELLED), deadline=PAST)
     altered(run_in(Status.ERROR), name=UNDO_WORKFLOW)
     names = [*ALL_STATUSES, *ALL_STATUSES.values(), "Missing code"]

@@ -55,7 +55,7 @@ CHEAP = frozenset({"queue", "name", "version", "level", "interrupted"})
 STATUS_NAMES: dict[str, Any] = {
     **{str(status): label for status, label in LABELS.items()},
     APPROVAL: gettext_lazy("Waiting for approval"),
-    AWAITS_TURN: gettext_lazy("Awaiting its turn"),
+    AWAITS_TURN: gettext_lazy("Awaits turn"),
     EXTRA_ATTEMPT: gettext_lazy("Extra attempt"),
     IN_FLIGHT: gettext_lazy("Counts toward limits"),
     BACKLOG: gettext_lazy("Backlog"),
