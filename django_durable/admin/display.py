@@ -31,10 +31,12 @@ from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidOption
-from django_durable.models import WorkflowStatus
+from django_durable.models import Limit, Queue, WorkflowStatus
+from django_durable.models.limit import read_limits
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.runs.reasons.causes import PAUSES, Cause, Reason, format_time, get_ending, get_label
 from django_durable.runs.stats import Tally
+lazy from django_durable.payloads.redaction import HIDDEN
 lazy from django_durable.runs.reasons.waiting import reasons_in_brief
 lazy from django_durable.runs.refusals import RunFacts
 
@@ -379,12 +381,25 @@ def _list_links(reason: Reason, links: Links) -> Iterator[tuple[str, str]]:
         yield _("View workers"), links.to("executor")
     elif reason.cause in LIMITS:
         key = reason.limit_key
+        if key and HIDDEN in key:
+            yield _("View limits"), links.to("limit")
+            return
         counted = {"q": f"limit:{key}"} if key else {"queue": reason.queue}
         if reason.cause == Cause.RATE_FULL:  # The runs that used up a rate limit may have finished since.
             yield _("View runs"), links.runs(**counted)
         else:
             yield _("View running"), links.runs(status="in_flight", **counted)
-        yield _("Edit limit"), links.to("limit", key) if key else links.to("queue", reason.queue)
+        label = _("View limit") if _is_declared(reason) else _("Edit limit")
+        yield label, links.to("limit", key) if key else links.to("queue", reason.queue)
+
+
+def _is_declared(reason: Reason) -> bool:
+    """Return whether the settings declare the limit that a run waits for."""
+    using = routing.current()
+    if key := reason.limit_key:
+        source = read_limits([key], using)[key].source
+        return Limit.objects.using(using).filter(pk=source, code_owned=True).exists()
+    return Queue.objects.using(using).filter(pk=reason.queue, code_owned=True).exists()
 
 
 def explain(runs: Sequence[WorkflowStatus], using: str) -> dict[str, Sequence[Reason]]:

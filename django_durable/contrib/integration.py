@@ -26,10 +26,10 @@ from django_durable.database.statements import fetch, text_array
 from django_durable.database.tenants import bind_request_tenants
 from django_durable.declarations.discovery import task_modules
 from django_durable.declarations.registry import Isolation, get_signature
-from django_durable.inspection.arguments import HIDDEN, redact_arguments
+from django_durable.inspection.arguments import redact_arguments
 from django_durable.payloads.errors import summary
 from django_durable.payloads.lazy_instances import seal_here
-from django_durable.payloads.redaction import redacted, redacts
+from django_durable.payloads.redaction import HIDDEN, redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.runs.caller_context import omitting_locale
 from django_durable.workflows.calls.base import add_headers

@@ -21,6 +21,7 @@ TIMEZONE_HEADER = "timezone"
 # Written by the enqueue
 ABOUT_HEADER = "durable.about"  # the keys of the rows that the run is about
 KEEP_HEADER = "keep"  # the seconds for which the run is kept after a success
+PARAMETERS_HEADER = "parameters"  # the names that the positional arguments had, such as ["user", "*rest"]
 TASK_HEADER = "task"  # a task's backend and `run_after`
 CALL_HEADER = "unique_call"  # the hash of a task's arguments, if equal calls are deduplicated
 DEADLINE_HEADER = "deadline"  # the deadline that the caller has asked for, which a timeout may bring forward

@@ -83,6 +83,15 @@ def _get_positional_names(function: Callable[..., Any]) -> tuple[str, ...]:
     )
 
 
+def name_parameters(parameters: Iterable[inspect.Parameter]) -> list[str]:
+    """Return the names that are stored with positional arguments. That of `*args` keeps its asterisk."""
+    return [
+        each.name if each.kind in BY_POSITION else f"*{each.name}"
+        for each in parameters
+        if each.kind <= inspect.Parameter.VAR_POSITIONAL
+    ]
+
+
 KEY = "idempotency_key"
 STEP_RESULT, STEP_KEY = "step_result", "step_idempotency_key"  # An undo may have these parameters.
 MAX_MEGABYTES = 1 << 40
@@ -468,6 +477,10 @@ class WorkflowDeclaration(FunctionDeclaration):
     def queue(self) -> str | None:
         return self.options.queue
 
+    def get_template(self, option: str) -> object:
+        """Return what the decorator makes a key from, such as "user:{user_id}" for `limit_key`."""
+        return self.templates.get(option)
+
     def get_call_options(
         self, read_call: Callable[[], Call], templates: Mapping[str, Any] | None = None
     ) -> Options:
@@ -613,6 +626,12 @@ class Registry:
                 if self._declared[name].function is adapter.get_body():
                     return adapter
         return None
+
+    def list_parameters(self, name: str) -> list[inspect.Parameter] | None:
+        """Return the parameters of a workflow or task, or None if this process lacks its code."""
+        if adapter := self.find_adapter(name):
+            return adapter.list_parameters(name)
+        return self.get(name).list_parameters() if self.knows(name) else None
 
     def is_task(self, name: str) -> bool:
         """Return whether this is the name of a Django task, or of a task of a library such as Celery.

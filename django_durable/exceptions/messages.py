@@ -9,6 +9,8 @@ from typing import Any
 # Characters that break a line, control a terminal or reorder the text around them, and lone surrogates.
 CONTROLS = re.compile(r"[\x00-\x08\x0a-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 
+UNIQUE_PREFIX = '["'  # begins the deduplication ids that the option `unique` makes, which may have arguments
+
 # Option names from other job queues, mapped to their equivalents here.
 OTHER_NAMES = {
     "attempts": "max_attempts",

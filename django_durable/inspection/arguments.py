@@ -1,33 +1,24 @@
-"""Names and redacts the arguments of a workflow, a Django task or a Celery task, for display."""
+"""Names and redacts the arguments of a workflow, a Django task or a Celery task, for display.
+
+Positional arguments get the `names` that were stored with them, because the function may have changed since.
+If there are none, as after an enqueue from SQL or an earlier release, redaction hides those arguments.
+"""
 
 from copy import deepcopy
-from inspect import Parameter
 from typing import Any
 
 from django_durable.core.adapters import PlainCall, adapters
-from django_durable.declarations.registry import workflows
-from django_durable.payloads.redaction import call_redaction, redacted, redacts
+from django_durable.payloads.redaction import HIDDEN, call_redaction, redacted, redacts
 from django_durable.payloads.values import MARK
 
-HIDDEN = "•••"
 
-
-def list_parameters(workflow: str) -> list[Parameter] | None:
-    """Return the parameters of a workflow or task, or None if it isn't registered in this process."""
-    if not workflows.knows(workflow):
-        return None
-    if adapter := workflows.find_adapter(workflow):
-        return adapter.list_parameters(workflow)
-    return workflows.get(workflow).list_parameters()
-
-
-def name_positions(workflow: str, count: int) -> list[str]:
-    """Return the names of a workflow's first `count` positional arguments, or fallbacks like "args[0]"."""
-    parameters = (list_parameters(workflow) if count else None) or []
-    names = [each.name for each in parameters if each.kind < Parameter.VAR_POSITIONAL][:count]
-    rest = next((each.name for each in parameters if each.kind == Parameter.VAR_POSITIONAL), None)
-    first = len(names) if rest else 0
-    return names + [f"{rest or 'args'}[{position - first}]" for position in range(len(names), count)]
+def name_positions(names: object, count: int) -> list[str]:
+    """Return the names of `count` positional arguments, or fewer if the others have none."""
+    known = [*map(str, names)][:count] if isinstance(names, list) else []  # An import can hold anything.
+    if known and known[-1].startswith("*"):
+        rest = known.pop().removeprefix("*")
+        known += [f"{rest}[{index}]" for index in range(count - len(known))]
+    return known
 
 
 def hides_arguments(stored: Any) -> bool:
@@ -35,14 +26,14 @@ def hides_arguments(stored: Any) -> bool:
     return redacts() or any(adapter.hides_arguments(stored) for adapter in adapters)
 
 
-def is_redacted(stored: Any, workflow: str) -> bool:
+def is_redacted(stored: Any, workflow: str, names: object = None) -> bool:
     """Return whether the project's redaction function changes any of these stored arguments."""
     call = _read_plain_call(stored)
     # Input that can't be read as args and kwargs is assumed to contain something to redact.
-    return redacts() and (call is None or redact_arguments(stored, workflow) != _name(call, workflow))
+    return redacts() and (call is None or redact_arguments(stored, workflow, names) != _name(call, names))
 
 
-def redact_arguments(stored: Any, workflow: str) -> list[tuple[str, Any]]:
+def redact_arguments(stored: Any, workflow: str, names: object = None) -> list[tuple[str, Any]]:
     """Return a (name, redacted value) pair for each argument in a run's stored input.
 
     If the input can't be split into arguments, return a single pair with an empty name.
@@ -50,21 +41,21 @@ def redact_arguments(stored: Any, workflow: str) -> list[tuple[str, Any]]:
     message = _unwrap(stored)
     call = message or _read_plain_call(stored)
     if not redacts():
-        return [("", stored)] if call is None else _name(call, workflow)
+        return [("", stored)] if call is None else _name(call, names)
     result = redacted(deepcopy(stored), workflow, "input")
     if call is None:
         return [("", result)]
-    given = _name(call, workflow)
+    given = _name(call, names)
     shown = _read_message(result, stored, message) if message else _read_plain_call(result)
     if shown is None:  # The function has replaced the call with a summary.
         return [("", result)]
     if not (message or call.args):
-        return _name(shown, workflow)
+        return _name(shown, names)
     # Redact the arguments again as keyword arguments. Show a value in full only if neither pass changes it.
-    originals, by_name = dict(given), _redact_by_name(call, workflow, is_message=message is not None)
+    originals, by_name = dict(given), _redact_by_name(call, workflow, names, is_message=message is not None)
     return [
         (name, _choose(originals[name], value, by_name.get(name, HIDDEN)) if name in originals else value)
-        for name, value in _name(shown, workflow)
+        for name, value in _name(shown, names)
     ]
 
 
@@ -102,20 +93,22 @@ def _read_message(redacted_input: Any, stored_input: Any, message: PlainCall) ->
     return PlainCall(*map(_choose, before, after, message, strict=True))
 
 
-def _name(call: PlainCall, workflow: str) -> list[tuple[str, Any]]:
+def _name(call: PlainCall, names: object) -> list[tuple[str, Any]]:
     args, kwargs = call
-    positional = (
-        [("*args", args)]
-        if isinstance(args, str)
-        else zip(name_positions(workflow, len(args)), args, strict=True)
-    )
+    if isinstance(args, str):
+        positional = [("*args", args)]
+    else:
+        known = name_positions(names, len(args))
+        unknown = [f"args[{position}]" for position in range(len(known), len(args))]
+        positional = [*zip(known + unknown, args, strict=True)]
     return [*positional, *([("**kwargs", kwargs)] if isinstance(kwargs, str) else kwargs.items())]
 
 
-def _redact_by_name(call: PlainCall, workflow: str, *, is_message: bool) -> dict[str, Any]:
+def _redact_by_name(call: PlainCall, workflow: str, names: object, *, is_message: bool) -> dict[str, Any]:
     """Redact a call's arguments by name, so that a rule for `password` also hides a positional password."""
-    args = call.args if isinstance(call.args, list) and list_parameters(workflow) is not None else []
-    named = dict(_name(PlainCall(args, call.kwargs if isinstance(call.kwargs, dict) else {}), workflow))
+    args = call.args if isinstance(call.args, list) else []
+    named = dict(zip(name_positions(names, len(args)), args, strict=False))
+    named |= call.kwargs if isinstance(call.kwargs, dict) else {}
     # Try with and without `args`: the redaction function may index it, or may reject duplicated arguments.
     for positional in (args, []):
         try:

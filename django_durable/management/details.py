@@ -7,7 +7,7 @@ from typing import Any
 
 from django_durable import control
 from django_durable.core.durations import in_words
-from django_durable.core.headers import OCCURRENCE_HEADER, Headers
+from django_durable.core.headers import OCCURRENCE_HEADER, PARAMETERS_HEADER, Headers
 from django_durable.core.instants import format_instant
 from django_durable.core.record_names import BATCH_POSITION, GIVEN_UP, WAITS
 from django_durable.core.run import FOR_SEVERAL
@@ -261,7 +261,8 @@ def _format_duration(span: timedelta) -> str:
 
 
 def _format_payloads(run: WorkflowStatus) -> Iterator[str]:
-    given = Payload.from_text(run.input, run.serialization).format_arguments(run.name)
+    names = run.headers.get(PARAMETERS_HEADER)
+    given = Payload.from_text(run.input, run.serialization).format_arguments(run.name, names)
     yield f"input: {_shorten(given or 'no arguments')}"
     if run.output is not None:
         output = Payload.from_text(run.output, run.serialization)

@@ -70,7 +70,7 @@ def _expose_fields(value: Any) -> Any:
 def redacted_failure(failure: Failure, workflow: str, step: str | None = None) -> Failure:
     """Return `failure` with its message and traceback redacted for display. Its type is never redacted.
 
-    The project's redaction function receives both texts in one dict.
+    The project's redaction function receives both texts in one dict. It can't hide the package's advice.
     """
     if not redacts():
         return failure
@@ -78,4 +78,7 @@ def redacted_failure(failure: Failure, workflow: str, step: str | None = None) -
     shown = redacted(texts, workflow, "error", step)
     if not isinstance(shown, dict):
         shown = {"message": f"{shown}"}
-    return Failure(failure.type, f"{shown.get('message', '')}", f"{shown.get('traceback', '')}")
+    message, traceback = f"{shown.get('message', '')}", f"{shown.get('traceback', '')}"
+    if failure.is_advice:  # A traceback is shown instead of the message, so it has to end with that.
+        return failure._replace(traceback=traceback if failure.message in traceback else "")
+    return Failure(failure.type, message, traceback)

@@ -15,6 +15,7 @@ lazy from django_durable.payloads.values import ENCODER
 
 # A refused task or step is delayed for twice as long, which means until someone starts it.
 HELD = timedelta(days=18_250)
+AWAITED = "durable_awaited"  # in an error and its mark: the id of the awaited run that has failed with it
 
 
 class ChangedCall(NamedTuple):
@@ -40,10 +41,10 @@ def merge_changes(calls: Iterable[ChangedCall]) -> list[ChangedCall]:
     return list(merged.values())
 
 
-def build_stop(error: BaseException) -> dict[str, Any] | None:
-    """Return the mark for this error, or None. SQL relies on the order of its keys."""
+def build_stop(error: BaseException) -> dict[str, Any]:
+    """Return the mark for this error. SQL relies on the order of its keys."""
     if is_recorded(error):  # It is the error of an awaited run.
-        return None
+        return {AWAITED: vars(error).get(AWAITED)}
     if isinstance(error, ArgumentsChanged):
         called, *record, parameters = ChangedCall.of(error)
         return {"stopped": called, "record": record, "parameters": parameters}

@@ -12,6 +12,9 @@ from django_durable import exceptions
 from django_durable.core.run import Deferred, Outcome, Run
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
+from django_durable.payloads.classes import type_name
+from django_durable.payloads.errors import Failure
+from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.stops import HELD, build_stop
 from django_durable.workflows.execution import Execution
 from django_durable.workflows.faults import has_had_effects
@@ -71,7 +74,8 @@ class Deferrals:
         task or a step that has been refused halfway is attempted again only if someone starts the run.
         """
         run, now = execution.run, time.monotonic()
-        with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=str(reason)):
+        problem = redacted_failure(Failure(type_name(type(reason)), str(reason), ""), run.name).message
+        with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=problem):
             age = (run.started_at - run.created_at).total_seconds()
         is_unknown = isinstance(reason, exceptions.UnknownWorkflow) and reason.name == run.name
         if is_unknown:

@@ -82,7 +82,8 @@ def test_a_viewer_sees_the_group_but_no_button(client):
     viewer.user_permissions.set(Permission.objects.filter(codename="view_workflowstatus"))
     client.force_login(viewer)
     assert [row.button for row in problems(client)] == [None]
-    assert "stopped_runs.py" not in text(client.get(page(run)))
+    advice = text(client.get(page(run)))
+    assert ("stopped_runs.py" in advice, "Helo" in advice) == (True, False)
 
 
 def test_a_refused_step_has_no_start_time_but_a_button(admin_client):

@@ -1,6 +1,6 @@
 """Explains which limits keep a queued run from starting, with the same counts and rules as a claim."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
@@ -23,6 +23,7 @@ from django_durable.models.limit import KeyLimit, RateWaiter, count_usage, read_
 from django_durable.planner.limits import ScopeLimits, ScopeUsage, get_queue_of_bucket
 from django_durable.planner.ordering import StoppedBy
 from django_durable.runs.reasons.causes import Cause, Reason, format_rate, format_time
+from django_durable.runs.shown_keys import show_key, show_step_key
 
 MAX_HOLDERS = 5  # the maximum number of runs that a reason lists as holding a limit
 # If more runs than this hold a limit, don't check whether they block each other.
@@ -65,11 +66,9 @@ class FullLimits:
             yield from self._once("queue", None, lambda: self._explain_queue(run.clock))
         partition, key = run.partition_key, run.limit_key
         if self.capacity.of_partition(partition).is_full:
-            yield from self._once(
-                "partition", partition, lambda: self._explain_partition(partition, run.clock)
-            )
+            yield from self._once("partition", partition, lambda: self._explain_partition(run))
         if key is not None and self.capacity.keys.get(key, 1) <= 0:
-            yield from self._once("key", key, lambda: self._explain_key(key, run.clock))
+            yield from self._once("key", key, lambda: self._explain_key(key, run))
 
     def _once(self, kind: str, name: str | None, find: Callable[[], Iterator[Reason]]) -> list[Reason]:
         """Call `find()` only once for each queue, partition or limit key, and cache the reasons it yields."""
@@ -107,23 +106,27 @@ class FullLimits:
         scope = Scope(_("queue '%(queue)s'") % names, self.limits.of_queue, self._runs(), names)
         return self._explain_scope(scope, self.counter.usage.queue, NOTHING_STOPPED._replace(queue=True), now)
 
-    def _explain_partition(self, partition: str | None, now: datetime) -> Iterator[Reason]:
-        names = {"queue": self.queue.name}
-        name = _("partition '%(partition)s' of queue '%(queue)s'") % {"partition": partition or "", **names}
+    def _explain_partition(self, run: WorkflowStatus) -> Iterator[Reason]:
+        partition, names = run.partition_key, {"queue": self.queue.name}
+        words = {"partition": show_key(run, "partition_key") or "", **names}
+        name = _("partition '%(partition)s' of queue '%(queue)s'") % words
         scope = Scope(name, self.limits.of_partition, self._runs().filter(_in_partition(partition)), names)
         stopped = NOTHING_STOPPED._replace(partitions=(partition,))
-        return self._explain_scope(scope, self.counter.usage.partitions[partition], stopped, now)
+        return self._explain_scope(scope, self.counter.usage.partitions[partition], stopped, run.clock)
 
-    def _explain_key(self, key: str, now: datetime) -> Iterator[Reason]:
+    def _explain_key(self, key: str, run: WorkflowStatus) -> Iterator[Reason]:
+        shown = show_key(run, "limit_key") or key
         limit, use = self._limits_of_keys[key], self._usage_of_keys[key]
         runs = WorkflowStatus.objects.using(self.using).filter(limit_key=key)
-        scope = Scope(_("limit key '%(key)s'") % {"key": key}, limit.as_limits, runs, {"limit_key": key})
-        found = list(self._explain_scope(scope, use, NOTHING_STOPPED._replace(limit_keys=(key,)), now))
+        scope = Scope(_("limit key '%(key)s'") % {"key": shown}, limit.as_limits, runs, {"limit_key": shown})
+        found = list(self._explain_scope(scope, use, NOTHING_STOPPED._replace(limit_keys=(key,)), run.clock))
         if limit.held_until is not None:
-            yield explain_hold(key, limit.held_until)
+            yield explain_hold(shown, limit.held_until)
         elif not found and RateWaiter.objects.using(self.using).filter(key=key).exists():
-            text = _("Steps of other runs are waiting for limit key '%(key)s', and go first.") % {"key": key}
-            yield Reason(cause=Cause.RATE_FULL, text=text, limit=limit.max_starts, limit_key=key)
+            text = _("Steps of other runs are waiting for limit key '%(key)s', and go first.") % {
+                "key": shown
+            }
+            yield Reason(cause=Cause.RATE_FULL, text=text, limit=limit.max_starts, limit_key=shown)
         yield from found
 
     def _explain_scope(
@@ -181,19 +184,21 @@ class FullLimits:
         )
 
 
-def explain_waiting_steps(ids: Sequence[str], using: str) -> dict[str, list[Reason]]:
+def explain_waiting_steps(workflows: Mapping[str, str], using: str) -> dict[str, list[Reason]]:
     """Return {run id: reasons} for the runs that have a step waiting on a rate-limited or paused limit key.
 
-    Each run gets one reason per key, even if several of its steps wait for that key.
+    Each run gets one reason per key, even if several of its steps wait for that key. `workflows` has the
+    name of each run's workflow, by run id.
     """
-    waiters = RateWaiter.objects.using(using).filter(workflow_id__in=ids)
+    waiters = RateWaiter.objects.using(using).filter(workflow_id__in=list(workflows))
     first = list(waiters.order_by("workflow_id", "key", "id").distinct("workflow_id", "key"))
     limits = read_limits({waiter.key for waiter in first}, using) if first else {}
     found: dict[str, list[Reason]] = {}
     for waiter in first:
         limit, due = limits[waiter.key], aware(waiter.due_at)
+        key = show_step_key(limit.key, workflows[str(waiter.workflow_id)])
         if limit.held_until is not None:
-            hold = explain_hold(limit.key, limit.held_until)
+            hold = explain_hold(key, limit.held_until)
             text = _("Step %(step)s is waiting.") % {"step": waiter.step}
             reason = replace(hold, text=f"{text} {hold.text}")
         elif limit.rate is not None and due.timestamp() > limit.now:
@@ -201,8 +206,8 @@ def explain_waiting_steps(ids: Sequence[str], using: str) -> dict[str, list[Reas
                 text = _("Step %(step)s is waiting for a rate limit of queue '%(queue)s' (%(rate)s).")
             else:
                 text = _("Step %(step)s is waiting for the rate limit of key '%(key)s' (%(rate)s).")
-            text %= {"step": waiter.step, "key": limit.key, "queue": queue, "rate": format_rate(*limit.rate)}
-            names: dict[str, Any] = {"queue": queue} if queue else {"limit_key": limit.key}
+            text %= {"step": waiter.step, "key": key, "queue": queue, "rate": format_rate(*limit.rate)}
+            names: dict[str, Any] = {"queue": queue} if queue else {"limit_key": key}
             reason = Reason(cause=Cause.RATE_FULL, text=text, until=due, limit=limit.max_starts, **names)
         else:
             continue

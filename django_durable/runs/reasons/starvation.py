@@ -9,6 +9,7 @@ from django_durable.database.querysets import unindexed
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.reasons.causes import Cause
 from django_durable.runs.reasons.waiting import why_waiting
+from django_durable.runs.shown_keys import show_limit_key
 
 logger = logging.getLogger("django_durable.enqueue")
 _logged: set[tuple[str, str]] = set()  # the (database, limit) pairs that were already reported
@@ -33,13 +34,14 @@ def _warn_about_limit(run: Run, awaited: Sequence[str], using: str) -> None:
     for workflow_id in same_key.filter(claim_seq=None, completed_at=None).values_list("pk", flat=True)[:1]:
         if any(reason.cause is Cause.LIMIT_BLOCKS_ITSELF for reason in why_waiting(workflow_id, using)):
             _logged.add((using, f"limit {run.limit_key}"))
+            key = show_limit_key(run.limit_key, using)
             logger.warning(
                 "Run %r will wait forever for %r: both have the limit key %r, and waiting runs have filled "
                 "its limit. Raise that limit, or start the awaited run without this key.",
                 run.id,
                 workflow_id,
-                run.limit_key,
-                extra={"event": "starvation", "workflow_id": run.id, "limit_key": run.limit_key},
+                key,
+                extra={"event": "starvation", "workflow_id": run.id, "limit_key": key},
             )
 
 

@@ -19,6 +19,7 @@ from django_durable.database.schemas import check_schema, load_tenant, run_tenan
 from django_durable.declarations.registry import Call, WorkflowDeclaration
 from django_durable.exceptions import ArgumentMismatch, DeadlinePassed
 from django_durable.exceptions.groups import unwrap_control_flow
+from django_durable.exceptions.messages import find_definition
 from django_durable.payloads import serializer
 from django_durable.payloads.lazy_instances import Reference, Seal, loader_here, owner_here, seal_here
 from django_durable.payloads.masks import MaskedErrors, masked_errors
@@ -253,7 +254,7 @@ class Body:
         try:
             self.declaration.check_call(args, kwargs)
         except TypeError as mismatch:
-            raise ArgumentMismatch(str(mismatch)) from None
+            raise ArgumentMismatch(str(mismatch), find_definition(self.declaration.function)) from None
 
 
 async def _await_until(due: float, body: Awaitable[Any], workflow_id: str) -> Any:

@@ -29,6 +29,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads.configured import own
 from django_durable.tasks import task
 from django_durable.testing import drain, shift
+from tests.admin.forms import open_form
 from tests.contrib.celery import project
 from tests.support.modules import make_module
 from tests.testapp.models import Customer
@@ -438,3 +439,22 @@ def test_the_admin_shows_a_run_with_arguments_too_deep_to_search_recursively(adm
     drain()
     WorkflowStatus.objects.update(input="[" * 5000 + "]" * 5000)  # Newer Pythons can parse this.
     assert admin_client.get(f"{RUNS}{run.id}/change/").status_code == 200
+
+
+def test_arguments_keep_their_names_after_the_task_has_changed(admin_client, follow_guide, monkeypatch):
+    follow_guide("privacy")
+    run = register.delay("harmless", MARKER).id
+    monkeypatch.setattr(project.app.tasks["register"], "run", lambda tenant, name, password=None: None)
+    arguments = admin_client.get(f"{RUNS}{run}/change/").context["durable"]["arguments"]
+    assert arguments == [("name", '"harmless"'), ("password", '"•••"')]
+
+
+def test_a_failed_task_with_encrypted_payloads_is_read_and_retried_in_the_admin(admin_client, follow_guide):
+    follow_guide("encryption")
+    run = register.delay("careless", MARKER, retries=9).id
+    drain()
+    page = admin_client.get(f"{RUNS}{run}/change/").context["durable"]
+    assert ("password", f'"{MARKER}"') in page["arguments"]
+    assert page["problems"][0].failure[:2] == ("ValueError", MARKER)
+    open_form(admin_client, page["buttons"][0].address, "Retry").submit(admin_client)
+    assert WorkflowStatus.objects.get(pk=run).status == durable.Status.QUEUED
