@@ -37,6 +37,7 @@ from django_durable.models.limit import (
 from django_durable.runs.reasons.causes import format_rate, format_time
 from django_durable.runs.stats import Tally
 lazy from django_durable.models.pause import check_names, read_pauses
+lazy from django_durable.runs.shown_keys import hides_payloads, show_limit_key
 
 MAX_QUEUED = 100_000  # At most this many queued runs are read to count the backlog of each limit key.
 
@@ -146,9 +147,13 @@ class LimitAdmin(DeclarableAdmin):
             holds = {key: until for key, until in holds.items() if limits[key].source == limit.key}
         queued, is_partial = self._count_queued() if holds else ({}, False)
         steps = count_waiting_steps(self.using) if holds else {}
+        # Whoever may hold and lift keys has to read them, unless they are redacted.
+        with hides_payloads.set(hides_payloads.get() and not may(request, "change_limit")):
+            shown = {key: show_limit_key(key, self.using) for key in holds}
         rows = [
             SimpleNamespace(
-                key=key,
+                key=shown[key],
+                is_hidden=shown[key] != key,
                 chip=chip(_("On hold until %(time)s") % {"time": format_time(until)}, "warn"),
                 queued=self._link_to_queued(key, Tally(queued.get(key, 0), is_partial)),
                 steps=steps.get(key, 0),

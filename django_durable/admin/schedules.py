@@ -28,6 +28,7 @@ lazy from django_durable.health.survey import OVERDUE
 lazy from django_durable.inspection.arguments import is_redacted
 lazy from django_durable.inspection.payloads import Payload, format_value
 lazy from django_durable.models.pause import list_paused_names, read_pauses
+lazy from django_durable.runs.shown_keys import show_options
 lazy from django_durable.schedules.management import is_in_code
 
 TIMES = [("cron", "interval"), "zone", "catch_up", "jitter"]
@@ -109,7 +110,11 @@ class ScheduleAdmin(EditableAdmin):
         fields: list[Any] = ["workflow"]
         if may(request, "view_payload"):
             stored = Payload.from_text(obj.input, obj.serialization).decode().parse()
-            is_editable = may_change and isinstance(stored, dict) and not is_redacted(stored, obj.workflow)
+            is_editable = (
+                may_change
+                and isinstance(stored, dict)
+                and not is_redacted(stored, obj.workflow, obj.parameters)
+            )
             fields += ARGUMENTS if is_editable else ["redacted_arguments"]
             fields += ["attributes"] if "attributes" in obj.options else []
         fields += ["run_options", *(name for name in TIMES if name != "zone" or may_change or obj.cron)]
@@ -126,7 +131,8 @@ class ScheduleAdmin(EditableAdmin):
 
     @admin.display(description=gettext_lazy("Arguments"))
     def redacted_arguments(self, row: Schedule) -> str:
-        return Payload.from_text(row.input, row.serialization).format_arguments(row.workflow) or NOTHING
+        payload = Payload.from_text(row.input, row.serialization)
+        return payload.format_arguments(row.workflow, row.parameters) or NOTHING
 
     @admin.display(description=gettext_lazy("Attributes"))
     def attributes(self, row: Schedule) -> str:
@@ -134,10 +140,8 @@ class ScheduleAdmin(EditableAdmin):
 
     @admin.display(description=gettext_lazy("Options"))
     def run_options(self, row: Schedule) -> str:
-        options = {"queue": row.queue_of_runs, **row.options}
+        options = {"queue": row.queue_of_runs, **show_options(row)}
         options.pop("attributes", None)  # They need the permission to view payloads.
-        if options.get("deduplication_id") == (row.inherited or {}).get("deduplication_id"):
-            options.pop("deduplication_id", None)  # It is made of the arguments.
         return ", ".join(f"{name} = {format_value(value)}" for name, value in options.items())
 
     @admin.display(description=gettext_lazy("state"))

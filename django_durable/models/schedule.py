@@ -43,6 +43,9 @@ class Schedule(Settable):
     )
     zone = models.TextField(_("zone"), default="UTC")
     input = models.TextField()
+    parameters = models.JSONField(
+        null=True, editable=False, db_comment="Names of the positional arguments when the input was written"
+    )
     serialization = models.TextField(default="json")
     options = models.JSONField(
         default=dict, blank=True, db_comment="Options of each run, as using() takes them; lengths in seconds"

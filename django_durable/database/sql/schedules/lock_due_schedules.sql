@@ -6,7 +6,7 @@
 --   returns    the columns of schedules.firing.DueSchedule; times are in UTC, as some projects read naive datetimes
 SELECT
     s.name, s.workflow, s.queue, s.cron, s.interval, s.zone, s.input, s.serialization, s.options::text,
-    s.inherited::text, s.templates::text, s.catch_up, s.jitter, s.next_at AT TIME ZONE 'UTC',
+    s.inherited::text, s.templates::text, s.parameters::text, s.catch_up, s.jitter, s.next_at AT TIME ZONE 'UTC',
     s.last_fired_at AT TIME ZONE 'UTC', s.origin AT TIME ZONE 'UTC', s.starts_after AT TIME ZONE 'UTC',
     statement_timestamp() AT TIME ZONE 'UTC'
 FROM (
