@@ -100,8 +100,10 @@ class Fleet(Collector):
         yield from _collect_pauses(using)
         yield from _collect_limits(using)
         stuck = _gauge("limit_key_stuck_seconds", "How long the ordered runs have been stuck.", "limit_key")
-        for line in find_stuck_lines(using, patience=timedelta(minutes=1)):
-            stuck.add_metric([line.key], line.stuck_for.total_seconds())
+        lines = find_stuck_lines(using, patience=timedelta(minutes=1))
+        # Hidden keys may look alike. The one that has been stuck the longest stands for them.
+        for key, line in {line.shown_key: line for line in reversed(lines)}.items():
+            stuck.add_metric([key], line.stuck_for.total_seconds())
         yield stuck
         alive = Executor.objects.using(using).alive().filter(is_worker=True).count()
         yield GaugeMetricFamily("durable_workers", "Worker processes that are alive.", alive)

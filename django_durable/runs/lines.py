@@ -8,6 +8,7 @@ from django.utils.translation import gettext as _
 from django_durable.core.durations import LONGEST_DURATION, in_whole_units
 from django_durable.database import statements
 from django_durable.models.pause import list_paused_names, read_pauses
+from django_durable.runs.shown_keys import show_limit_key
 
 MAX_LINES = 10  # how many are returned; an outage of one service may hold up the runs of every key
 
@@ -19,13 +20,14 @@ class StuckLine(NamedTuple):
     stuck_for: timedelta
     waiting: int  # how many runs are behind the head
     is_schedule: bool
+    shown_key: str  # without the arguments that the reader may not see
 
     def __str__(self) -> str:
         if self.is_schedule:
             text = _("The runs of schedule '%(key)s' have been stuck behind run '%(id)s' for %(time)s.")
         else:
             text = _("The ordered runs of key '%(key)s' have been stuck behind run '%(id)s' for %(time)s.")
-        return text % {"key": self.key, "id": self.head, "time": in_whole_units(self.stuck_for)}
+        return text % {"key": self.shown_key, "id": self.head, "time": in_whole_units(self.stuck_for)}
 
 
 def find_stuck_lines(
@@ -41,5 +43,6 @@ def find_stuck_lines(
     params = {"most": most, "lines": MAX_LINES, "patience": min(patience, LONGEST_DURATION), "paused": paused}
     params["prefix"] = "deduplication " if of_schedules else "limit "
     return [
-        StuckLine._make((*row, of_schedules)) for row in statements.fetch("select_stuck_lines", params, using)
+        StuckLine._make((*row, of_schedules, row[0] if of_schedules else show_limit_key(row[0], using)))
+        for row in statements.fetch("select_stuck_lines", params, using)
     ]

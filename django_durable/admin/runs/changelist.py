@@ -48,7 +48,7 @@ from django_durable.admin.runs.filters import (
     may_search_payloads,
 )
 from django_durable.admin.runs.panel import RowPages
-from django_durable.core.headers import ABOUT_HEADER, RESTARTS_HEADER
+from django_durable.core.headers import ABOUT_HEADER, PARAMETERS_HEADER, RESTARTS_HEADER
 from django_durable.core.record_names import WAITS
 from django_durable.core.states import PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.exceptions.messages import legible
@@ -116,6 +116,7 @@ ROW_EXCERPTS: dict[str, Any] = {
     "cause": ErrorCause("error"),
     "shown_attributes": F("attributes"),
     "row_keys": KeyTransform(ABOUT_HEADER, "headers"),
+    "parameters": KeyTransform(PARAMETERS_HEADER, "headers"),
     "restarts": KeyTransform(RESTARTS_HEADER, "headers"),
     "first_step_at": FirstStep("pk", column="started_at", output_field=DateTimeField()),
     "first_step": FirstStep("pk", column="name"),
@@ -153,6 +154,7 @@ if TYPE_CHECKING:
         error_start: str | None
         cause: str | None
         shown_attributes: dict[str, Any]
+        parameters: list[str] | None
         row_keys: list[str] | None
         restarts: int | None
         first_step_at: datetime | None
@@ -476,7 +478,8 @@ class ListRows:
             return ""
         stored, attributes = run.input_start, run.shown_attributes
         is_whole = len(stored) < LONGEST_INPUT
-        arguments = Payload.from_text(stored, run.serialization).list_arguments(run.name) if is_whole else []
+        payload = Payload.from_text(stored, run.serialization)
+        arguments = payload.list_arguments(run.name, run.parameters) if is_whole else []
         given = [*arguments, *((name, format_value(value)) for name, value in attributes.items())]
         return _shorten(", ".join(f"{name}={text}" for name, text in dict.fromkeys(given) if name))
 

@@ -11,7 +11,7 @@ from django.db.models import Model
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 
-from django_durable.admin.base import find_database_problem, is_public_site
+from django_durable.admin.base import find_database_problem, hiding_keys, is_public_site
 from django_durable.admin.display import Links, explain, moment, render_link, run_chip, short
 from django_durable.database import routing
 from django_durable.models.workflow import WorkflowStatus
@@ -64,7 +64,8 @@ def _build_panel(site: AdminSite, request: HttpRequest, keys: Sequence[str], usi
         visible = run_admin.get_queryset(request) if run_admin else WorkflowStatus.objects
         found = visible.using(using).filter(is_about(keys), build_tenant_filter())
         runs = list(found.defer("input", "output", "error").order_by("-created_at", "-id")[:MAX_SHOWN])
-        reasons = explain(runs, using)
+        with hiding_keys(request):
+            reasons = explain(runs, using)
         return {
             "database": routing.pinned(),
             "url": links and links.runs(about=keys[-1]),
