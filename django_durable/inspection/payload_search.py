@@ -19,7 +19,6 @@ from django_durable.core.adapters import adapters
 from django_durable.core.states import Status
 from django_durable.declarations import registry
 from django_durable.exceptions.messages import legible
-from django_durable.inspection.arguments import list_parameters, name_positions
 from django_durable.models.fields import ErrorCause
 from django_durable.runs.stats import IsRetryingStep
 
@@ -214,7 +213,8 @@ def _find_positions(name: str) -> dict[int, list[str]]:
     """Return {position: workflow names} for the workflows that have a positional parameter called `name`."""
     positions: dict[int, list[str]] = defaultdict(list)
     for workflow in list_workflow_names():
-        for position, each in enumerate(name_positions(workflow, len(list_parameters(workflow) or ()))):
+        names = registry.name_parameters(registry.workflows.list_parameters(workflow) or ())
+        for position, each in enumerate(names):
             if each.lower() == name.lower():
                 positions[position] += [workflow, *registry.workflows.get(workflow).aliases]
     return positions

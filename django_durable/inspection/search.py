@@ -151,7 +151,7 @@ def _build_search(kind: str, text: str, using: str) -> Q:
 def _search_broadly(broad: str, text: str, using: str) -> Q:
     """Build a filter for the runs that show `text` anywhere that the user may look."""
     word = _trim(text)[:LONGEST_TEXT]
-    found = _has_label(word)
+    found = _has_label(word, in_keys=broad == "anywhere")
     if broad != "contains":
         found |= _has_text(word) if broad == "anywhere" else has_attribute_text(word)
     if broad != "contains" and word.find("=") > 0:
@@ -168,13 +168,13 @@ def _search_broadly(broad: str, text: str, using: str) -> Q:
     return found
 
 
-def _has_label(text: str) -> Q:
-    """Build a filter for the runs that have `text` in what every user sees, such as their id or queue."""
+def _has_label(text: str, *, in_keys: bool) -> Q:
+    """Build a filter for the runs that have `text` in their id or queue, say. Keys may hold arguments."""
     pattern = ".*".join(map(to_pattern, text.split(ELLIPSIS)))
-    columns = ("id", "name", "queue", "partition_key", "limit_key")
+    columns = ("id", "name", "queue", *(("partition_key", "limit_key") if in_keys else ()))
     return (
         reduce(or_, (Q((f"{column}__iregex", pattern)) for column in columns))
-        | Q(deduplication_id__iregex=f"^{pattern}$")
+        | (Q(deduplication_id__iregex=f"^{pattern}$") if in_keys else NO_RUNS)
         | Q(status=Status.WAITING, wait_topic__iregex=pattern)
         | _has_error_class(text)
         | _is_retrying(text)
