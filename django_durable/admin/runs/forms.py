@@ -8,7 +8,8 @@ from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable.inspection.arguments import list_parameters, read_call
+from django_durable.declarations.registry import workflows
+from django_durable.inspection.arguments import read_call
 from django_durable.inspection.payloads import check_edited
 from django_durable.runs.tasks import find_task
 
@@ -76,7 +77,7 @@ class ArgumentsForm(forms.Form):
         return call
 
     def _check_fit(self, given: dict[str, Any]) -> None:
-        parameters, call = list_parameters(self.name), read_call(given)
+        parameters, call = workflows.list_parameters(self.name), read_call(given)
         if parameters is None or call is None:  # This server doesn't have the code, or can't read the call.
             return
         declaration: Any = find_task(self.name)
