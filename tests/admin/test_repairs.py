@@ -176,18 +176,16 @@ def test_a_refused_query_has_its_own_line_under_an_execute_wrapper(read_advice):
     read_advice(run, f"({__file__}:{order.__code__.co_firstlineno + 1})")
 
 
-def test_a_call_through_a_decorator_also_has_the_line_of_the_workflow(read_advice):
-    def timed(function):
-        return lambda: function()
+def test_a_query_in_shared_code_also_has_the_line_of_the_workflow(read_advice):
+    def count():
+        return Ledger.objects.count()
 
-    def order(number):
-        timed(ship)()
+    def order():
+        count()
 
-    run = deploy(original).enqueue(1)
+    run = deploy(order).enqueue()
     work()
-    deploy(order)
-    wake(run)
-    read_advice(run, f"called from {__file__}:{order.__code__.co_firstlineno + 1})")
+    read_advice(run, *(f"{__file__}:{each.__code__.co_firstlineno + 1}" for each in (count, order)))
 
 
 def test_a_quarantined_run_is_resumed_from_its_page(admin_client):

@@ -6,16 +6,14 @@ Which frames are the project's is a guess from their paths. If that is wrong, a 
 import asyncio
 import inspect
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from itertools import takewhile
 from types import FrameType
 from typing import Any
 
 from django_durable.core import compat
-from django_durable.declarations.registry import workflows
 from django_durable.workflows.replay.numbering import scope_here
-from django_durable.workflows.runtime.current import run_here
 from django_durable.workflows.runtime.own_code import is_own_code
 
 UNKNOWN_LINE = "by an async call"
@@ -43,30 +41,24 @@ def find_current_line() -> str:
     scope = scope_here.get()
     task = main_task.get() if scope is None else scope.runs_in
     if task is None:
-        return _add_caller(find_project_line(frames), frames) or UNKNOWN_LINE
+        return find_project_line(frames) or UNKNOWN_LINE
     # Under drain(), the thread that works for the event loop has the test's own frames further up.
-    on_thread = [*takewhile(lambda frame: compat.get_module_name(frame) != "asgiref.sync", frames)]
-    line = _add_caller(find_project_line(on_thread), on_thread)
-    return line or _find_awaiting_line(task) or (scope and scope.line) or UNKNOWN_LINE
+    on_thread = takewhile(lambda frame: compat.get_module_name(frame) != "asgiref.sync", frames)
+    return find_project_line(on_thread) or _find_awaiting_line(task) or (scope and scope.line) or UNKNOWN_LINE
+
+
+def find_line_in(function: Callable[..., Any]) -> str:
+    """Return the line that a function is executing on this thread, or an empty string."""
+    code = getattr(inspect.unwrap(function), "__code__", None)
+    return find_project_line(
+        each for each in compat.walk_stack(inspect.currentframe()) if each.f_code is code
+    )
 
 
 def _skip_wrappers(frames: list[FrameType]) -> list[FrameType]:
     """Leave out the frames inside a query, which may be those of the project's execute wrappers."""
-    queries = [index for index, frame in enumerate(frames) if compat.get_module_name(frame) == CURSOR]
-    return frames[queries[-1] :] if queries else frames
-
-
-def _add_caller(line: str, frames: Iterable[FrameType]) -> str:
-    """Add the line of the workflow function, if `line` is in a helper or a decorator that many may share."""
-    caller = find_project_line(filter(_is_workflow_function, frames))
-    return line if caller in ("", line) else f"{line}, called from {caller}"
-
-
-def _is_workflow_function(frame: FrameType) -> bool:
-    context = run_here.get()
-    if context is None or context.run.name not in workflows:
-        return False
-    return frame.f_code is getattr(inspect.unwrap(workflows.get(context.run.name).function), "__code__", None)
+    in_cursor = [index for index, frame in enumerate(frames) if compat.get_module_name(frame) == CURSOR]
+    return frames[in_cursor[-1] :] if in_cursor else frames
 
 
 def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
@@ -76,8 +68,7 @@ def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
         if not getattr(task.get_coro(), "cr_running", False):
             break
         time.sleep(0.001)
-    frames = [frame for _, frame in reversed(list_awaits(task))]
-    return _add_caller(find_project_line(frames), frames)
+    return find_project_line(frame for _, frame in reversed(list_awaits(task)))
 
 
 def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:

@@ -12,7 +12,7 @@ from django_durable.exceptions import IN_STEP, NeedsStep
 from django_durable.exceptions.messages import find_definition
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.free_code import is_free
-from django_durable.workflows.runtime.lines import UNKNOWN_LINE, find_current_line
+from django_durable.workflows.runtime.lines import UNKNOWN_LINE, find_current_line, find_line_in
 from django_durable.workflows.runtime.refusals import refuse
 from django_durable.workflows.runtime.starters import find_starter
 
@@ -31,9 +31,12 @@ class DatabaseSeal:
     def check(self, action: str, advice: str = IN_STEP) -> None:
         """Raise NeedsStep, unless the action comes from code that is free to act anywhere."""
         if not is_free(inspect.currentframe()):
-            context = self.context
+            context, line = self.context, self._find_line()
             advice += UNDER_PATCH if context.numbering.is_behind_history else ""
-            raise refuse(context, NeedsStep(context.run.name, action, self._find_line(), advice))
+            # `line` may be in code that every call passes through, such as a cache backend or a save().
+            if (own := find_line_in(workflows.get(context.run.name).function)) not in ("", line):
+                advice += f" The workflow function's call is at {own}."
+            raise refuse(context, NeedsStep(context.run.name, action, line, advice))
 
     def _find_line(self) -> str:
         if (line := find_current_line()) != UNKNOWN_LINE:
