@@ -1,10 +1,10 @@
 """Formats times, statuses, links and the reasons why runs are waiting, for the admin pages."""
 
 import re
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from functools import cache, lru_cache, wraps
+from functools import cache, lru_cache
 from types import SimpleNamespace
 from typing import Any
 from urllib.parse import quote as percent_encode
@@ -31,10 +31,12 @@ from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidOption
-from django_durable.models import WorkflowStatus
+from django_durable.models import Limit, Queue, WorkflowStatus
+from django_durable.models.limit import read_limits
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.runs.reasons.causes import PAUSES, Cause, Reason, format_time, get_ending, get_label
 from django_durable.runs.stats import Tally
+lazy from django_durable.payloads.redaction import HIDDEN
 lazy from django_durable.runs.reasons.waiting import reasons_in_brief
 lazy from django_durable.runs.refusals import RunFacts
 
@@ -217,22 +219,6 @@ class LengthField(forms.DurationField):
             raise ValidationError(_("Enter a duration that is longer than zero."))
 
 
-def with_dots_restored(view: Callable[..., Any]) -> Callable[..., Any]:
-    """Wrap an admin view so that it can find rows whose primary key is `.` or `..`.
-
-    Browsers treat these as relative paths, so `Links` escapes them in URLs. The wrapper unescapes them.
-    """
-    keys = {segment: key for key, segment in DOT_SEGMENTS.items()}
-
-    @wraps(view)
-    def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> Any:
-        for name in kwargs.keys() & {"object_id", "key"}:
-            kwargs[name] = keys.get(kwargs[name], kwargs[name])
-        return view(request, *args, **kwargs)
-
-    return wrapper
-
-
 def read_number(text: str) -> int | None:
     """Parse a count or a step number from a request. Return None if it isn't one."""
     return int(text) if text.isdecimal() and len(text) < 11 else None
@@ -379,12 +365,25 @@ def _list_links(reason: Reason, links: Links) -> Iterator[tuple[str, str]]:
         yield _("View workers"), links.to("executor")
     elif reason.cause in LIMITS:
         key = reason.limit_key
+        if key and HIDDEN in key:
+            yield _("View limits"), links.to("limit")
+            return
         counted = {"q": f"limit:{key}"} if key else {"queue": reason.queue}
         if reason.cause == Cause.RATE_FULL:  # The runs that used up a rate limit may have finished since.
             yield _("View runs"), links.runs(**counted)
         else:
             yield _("View running"), links.runs(status="in_flight", **counted)
-        yield _("Edit limit"), links.to("limit", key) if key else links.to("queue", reason.queue)
+        label = _("View limit") if _is_declared(reason) else _("Edit limit")
+        yield label, links.to("limit", key) if key else links.to("queue", reason.queue)
+
+
+def _is_declared(reason: Reason) -> bool:
+    """Return whether the settings declare the limit that a run waits for."""
+    using = routing.current()
+    if key := reason.limit_key:
+        source = read_limits([key], using)[key].source
+        return any(limit.declared_in for limit in Limit.objects.using(using).filter(pk=source))
+    return any(queue.declared_in for queue in Queue.objects.using(using).filter(pk=reason.queue))
 
 
 def explain(runs: Sequence[WorkflowStatus], using: str) -> dict[str, Sequence[Reason]]:

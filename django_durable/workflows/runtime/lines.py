@@ -6,7 +6,7 @@ Which frames are the project's is a guess from their paths. If that is wrong, a 
 import asyncio
 import inspect
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from itertools import takewhile
 from types import FrameType
@@ -19,6 +19,7 @@ from django_durable.workflows.runtime.own_code import is_own_code
 UNKNOWN_LINE = "by an async call"
 # The modules in which a task awaits a durable call
 DRIVERS = {"django_durable.workflows.runtime.driver", "django_durable.workflows.concurrency.driver"}
+CURSOR = "django.db.backends.utils"
 MAX_WAIT_FOR_LOOP = 0.5  # seconds
 
 # The asyncio task of a Django task or of isolated code. Only an async workflow tracks the others.
@@ -36,7 +37,7 @@ def find_project_line(frames: Iterable[FrameType]) -> str:
 
 def find_current_line() -> str:
     """Return the project's line that has made the current call, or that awaits it from an event loop."""
-    frames = list(compat.walk_stack(inspect.currentframe()))
+    frames = _skip_wrappers(list(compat.walk_stack(inspect.currentframe())))
     scope = scope_here.get()
     task = main_task.get() if scope is None else scope.runs_in
     if task is None:
@@ -44,6 +45,20 @@ def find_current_line() -> str:
     # Under drain(), the thread that works for the event loop has the test's own frames further up.
     on_thread = takewhile(lambda frame: compat.get_module_name(frame) != "asgiref.sync", frames)
     return find_project_line(on_thread) or _find_awaiting_line(task) or (scope and scope.line) or UNKNOWN_LINE
+
+
+def find_line_in(function: Callable[..., Any]) -> str:
+    """Return the line that a function is executing on this thread, or an empty string."""
+    code = getattr(inspect.unwrap(function), "__code__", None)
+    return find_project_line(
+        each for each in compat.walk_stack(inspect.currentframe()) if each.f_code is code
+    )
+
+
+def _skip_wrappers(frames: list[FrameType]) -> list[FrameType]:
+    """Leave out the frames inside a query, which may be those of the project's execute wrappers."""
+    in_cursor = [index for index, frame in enumerate(frames) if compat.get_module_name(frame) == CURSOR]
+    return frames[in_cursor[-1] :] if in_cursor else frames
 
 
 def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
