@@ -6,13 +6,14 @@ The agent gives that system a token. Calling `answer()` with the token sends the
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from datetime import timedelta
+from secrets import token_hex
 from typing import Any
 
 from pydantic_ai.exceptions import UserError
 from pydantic_ai.external_events import ExternalEventError, ExternalEventWaiter
 from pydantic_core import to_jsonable_python
 
-from django_durable import arecv, asend, send, step_context, workflow_id
+from django_durable import arecv, asend, send, workflow_id
 from django_durable.agents.operations import key_calls, run_as_step
 
 TOPIC = "pydantic_ai:"  # the topic prefix for answers
@@ -23,7 +24,7 @@ class MessageWaiter(ExternalEventWaiter):
     """Makes an agent wait until an outside system calls `answer()` or `decline()`.
 
     The `ask` callback gets a token, "<run id>/<topic>", to pass on to that system. The reply reaches the run
-    as a message on that topic.
+    as a message on that topic. Each call of `ask` gets a new topic, so no reply counts for another request.
     """
 
     agent_name: str
@@ -32,7 +33,7 @@ class MessageWaiter(ExternalEventWaiter):
         self, name: str, *, ask: Callable[[str], Awaitable[Any]], timeout: timedelta | None
     ) -> Any:
         async def hand_out() -> dict[str, Any]:
-            topic = f"{TOPIC}{step_context().number}"
+            topic = TOPIC + token_hex(8)
             return {"topic": topic, "answer": await ask(f"{workflow_id()}/{topic}")}
 
         title = f"{self.agent_name}__external_event.{name}"

@@ -5,6 +5,7 @@ from collections import Counter
 from datetime import timedelta
 from decimal import Decimal
 from html import unescape
+from unittest.mock import ANY
 
 import pytest
 
@@ -86,12 +87,10 @@ def test_an_agent_suspended_for_approval_resumes_when_approved_and_repeats_no_ca
     run = support.workflow.enqueue("My cup is broken")
     drain()
     assert run.status == "WAITING"
-    assert get_event(run.id, "approval") == [
-        {"id": "call refund", "tool": "refund", "arguments": {"order": 7}}
-    ]
+    assert get_event(run.id, "approval") == [{"id": ANY, "tool": "refund", "arguments": {"order": 7}}]
     assert support.done == {"model": 2, "look_up": 1}
 
-    send(run.id, True, "approval call refund")
+    send(run.id, True, f"approval {waiting_ids(run)[0]}")
     drain()
     assert run.result() == "refunded order 7"
     assert get_event(run.id, "approval") == []
@@ -124,7 +123,7 @@ def test_adding_a_pydantic_ai_capability_to_a_waiting_agent_repeats_no_model_or_
     drain()
 
     support.agent = support.deployed(InTasks(), Instrumentation(), approve=True)
-    send(run.id, True, "approval call refund")
+    send(run.id, True, f"approval {waiting_ids(run)[0]}")
     drain()
     assert run.result() == "refunded order 7"
     assert support.done == {"model": 3, "look_up": 1, "refund": 1}
@@ -138,7 +137,7 @@ def test_a_tool_call_is_not_approved_by_any_answer_other_than_true(support, answ
     support.agent = support.deployed(approve=True)
     run = support.workflow.enqueue("My cup is broken")
     drain()
-    send(run.id, answer, "approval call refund")
+    send(run.id, answer, f"approval {waiting_ids(run)[0]}")
     drain()
     assert run.result() == told
     assert support.done["refund"] == 0
@@ -155,13 +154,13 @@ def test_an_approval_applies_only_to_its_own_tool_call_even_if_it_is_sent_twice(
     support.agent = support.deployed(approve=True, respond=respond)
     run = support.workflow.enqueue("Both are broken")
     drain()
-    assert [call["id"] for call in get_event(run.id, "approval")] == ["1", "2"]
+    first, second = waiting_ids(run)
     assert [row.pk for row in runs_that_wait_for_approval(admin_client)] == [run.id]
     for _ in range(2):
-        send(run.id, True, "approval 2")
+        send(run.id, True, f"approval {second}")
         drain()
-        assert [call["id"] for call in get_event(run.id, "approval")] == ["1"]
-    send(run.id, "It was used", "approval 1")
+        assert waiting_ids(run) == [first]
+    send(run.id, "It was used", f"approval {first}")
     drain()
     assert run.result() == "It was used, refunded order 2"
     assert support.done["refund"] == 1
@@ -271,7 +270,7 @@ def test_token_usage_is_stored_in_the_attributes_of_the_run_and_keeps_the_other_
     drain()
     used = run.record.attributes["usage"]  # while a person is asked
     assert (used["requests"], used["tool_calls"]) == (2, 1)
-    send(run.id, True, "approval call refund")
+    send(run.id, True, f"approval {waiting_ids(run)[0]}")
     drain()
     attributes = run.record.attributes
     assert (attributes["customer"], attributes["usage"]["requests"]) == (3, 3)
@@ -356,7 +355,7 @@ def test_the_admin_shows_a_pending_tool_call_and_can_approve_it(support, admin_c
     page = admin_client.get(address)
     assert '"requests": 2' in unescape(page.content.decode())  # among the attributes
     (call,) = page.context["durable"]["approvals"]
-    assert call == ("approval call refund", "refund", '{"order": 7}')
+    assert call == (f"approval {waiting_ids(run)[0]}", "refund", '{"order": 7}')
     send = page.context["durable"]["message"]["address"]
     admin_client.post(send, {"topic": call.topic, "message": "true"})
     assert admin_client.get(address).context["durable"]["approvals"] == []  # though no worker came by yet

@@ -98,7 +98,13 @@ for card in Order.Card.values:
 client.post("/admin/shop/product/", {"action": "shop.raise_prices", "_selected_action": [product.pk]})
 workflows.import_catalogue.enqueue(CatalogueImport.objects.create(version=release(), rows_total=600).pk)
 workflows.report.enqueue()
-send(workflows.support.enqueue(1, "It is torn").id, True, "approval refund")
+workflows.support.using(id="question").enqueue(1, "It is torn")
+"""
+
+APPROVE_REFUND = """
+from django_durable import get_event, send
+
+send("question", True, f"approval {get_event('question', 'approval')[0]['id']}")
 """
 
 # The shop resends an email only once the order is complete.
@@ -123,7 +129,7 @@ assert not missing, missing
 @only_if_thorough
 def test_a_worker_has_no_warnings_about_the_code_of_any_workflow(shop: Shop) -> None:
     assert shop.run("migrate")[0] == 0
-    for requests in (ENQUEUE_EVERYTHING, RESEND_EMAIL):
+    for requests in (ENQUEUE_EVERYTHING, APPROVE_REFUND, RESEND_EMAIL):
         shop.shell(requests)
         assert shop.finish_runs() == []
     shop.shell(CHECK_THAT_EVERYTHING_RAN)

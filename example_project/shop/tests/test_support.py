@@ -53,12 +53,16 @@ class SupportTests(TestCase):
         assert read("2") == [comment, *events[2:]]
         assert read("-1") == read("two") == [comment, *events]
 
+    def decide(self, run_id: str, answer: bool) -> None:
+        (call,) = get_event(run_id, "approval")
+        assert call["tool"] == "refund"
+        send(run_id, answer, f"approval {call['id']}")
+        drain()
+
     def approve_refund(self) -> str:
         """Ask for a refund, approve it, and return the answer."""
         run_id = self.ask("My print arrived torn").split("/")[-2]
-        assert [call["tool"] for call in get_event(run_id, "approval")] == ["refund"]
-        send(run_id, True, "approval refund")
-        drain()
+        self.decide(run_id, True)
         return str(retrieve(run_id).result())
 
     def test_a_shipped_order_is_refunded_once(self) -> None:
@@ -86,8 +90,7 @@ class SupportTests(TestCase):
 
     def test_the_customer_is_told_if_the_refund_is_refused(self) -> None:
         url = self.ask("My print arrived torn")
-        send(url.rstrip("/").rpartition("/")[2], False, "approval refund")
-        drain()
+        self.decide(url.split("/")[-2], False)
         values = self.values(url)
         assert [value.get("outcome") for value in values if "result" in value] == [None, "denied"]
         assert "can't refund" in "".join(value.get("text", "") for value in values)

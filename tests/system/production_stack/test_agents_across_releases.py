@@ -43,11 +43,12 @@ from django_durable.testing import drain
 from app.workflows import support
 
 run = support.using(id="run").enqueue()
-for _ in range({approvals}):
-    send(run, True, f"approval {{get_event(run, 'approval')[0]['id']}}")
-    drain()
 drain()
-print(__version__, run.result_now, *(call["id"] for call in get_event(run, "approval")))
+if {approves}:
+    send(run, True, f"approval {{get_event(run, 'approval')[0]['id']}}")
+if {continues}:
+    drain()
+print(__version__, run.result_now, len(get_event(run, "approval")))
 """
 
 
@@ -56,10 +57,12 @@ def test_an_agent_run_can_move_between_workers_of_the_previous_and_the_current_r
     old_path = os.pathsep.join([str(old), str(libraries), project.environment["PYTHONPATH"]])
     project.write("app/workflows.py", WORKFLOWS)
 
-    def take_turn(approvals, **environment):
-        return project.python(TURN.format(approvals=approvals), **environment).splitlines()[-1].split()
+    def take_turn(*, approves=True, continues=True, **environment):
+        turn = TURN.format(approves=approves, continues=continues)
+        return project.python(turn, **environment).splitlines()[-1].split()
 
-    assert take_turn(0)[1:] == ["None", "call"]
-    assert take_turn(1, PYTHONPATH=old_path) == [old_code.PREVIOUS, "None", "call#2"]
-    assert take_turn(1)[1:] == ["None", "call#3"]
-    assert take_turn(1)[1:] == ["done"]
+    assert take_turn(approves=False)[1:] == ["None", "1"]
+    assert take_turn(PYTHONPATH=old_path) == [old_code.PREVIOUS, "None", "1"]
+    take_turn(continues=False, PYTHONPATH=old_path)  # This leaves its own request with an unread answer.
+    assert take_turn(approves=False)[1:] == ["None", "1"]
+    assert take_turn()[1:] == ["done", "0"]
