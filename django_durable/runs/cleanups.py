@@ -56,11 +56,14 @@ def find_cleanups(origins: Origins, using: str) -> dict[str, list[str]]:
     return dict(found)
 
 
-def read_cleanups(ids: Iterable[str], using: str) -> dict[str, list[str]]:
-    """Like `find_cleanups()`, for those of the runs that have failed."""
+def read_origins(ids: Iterable[str], using: str) -> Origins:
+    """Return where the failure began, for those of the runs that have failed."""
     rows = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("pk", "status", "error")
-    origins = {run: read_origin(error) for run, status, error in rows.iterator() if status == Status.ERROR}
-    return find_cleanups(origins, using)
+    return {run: read_origin(error) for run, status, error in rows.iterator() if status == Status.ERROR}
+
+
+def read_cleanups(ids: Iterable[str], using: str) -> dict[str, list[str]]:
+    return find_cleanups(read_origins(ids, using), using)
 
 
 def format_names(names: Iterable[str]) -> str:

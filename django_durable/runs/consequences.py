@@ -21,6 +21,7 @@ class Consequence(StrEnum):
     DESCENDANT_RESUMED = "descendant_resumed"
     DESCENDANT_NOT_RESUMED = "descendant_not_resumed"
     CLEANUP_DISCARDED = "cleanup_discarded"
+    MESSAGE_REUSED = "message_reused"
     UNDONE = "undone"
     HANDLER_STARTS = "handler_starts"
     FOLLOW_UP_STOPS = "follow_up_stops"
@@ -38,6 +39,7 @@ ORDINARY = frozenset(
     {
         Consequence.DESCENDANT_RETRIED,
         Consequence.DESCENDANT_RESUMED,
+        Consequence.MESSAGE_REUSED,
         Consequence.MAY_FINISH,
         Consequence.TASK_RESTARTS,
     }
@@ -71,6 +73,13 @@ TEXTS = {
         "earlier step, rewind the run to that step instead, because a retry doesn't repeat it.",
         "%(count)s runs have executed these steps after their failures: %(steps)s. If they have reversed an "
         "earlier step, rewind the runs to that step instead, because a retry doesn't repeat it.",
+        "number",
+    ),
+    Consequence.MESSAGE_REUSED: ngettext_lazy(
+        "%(count)s run had received messages in the steps that it repeats. A wait for the same topic reuses "
+        "the old message, instead of waiting for a new one.",
+        "%(count)s runs had received messages in the steps that they repeat. A wait for the same topic "
+        "reuses the old message, instead of waiting for a new one.",
         "number",
     ),
     Consequence.UNDONE: ngettext_lazy(

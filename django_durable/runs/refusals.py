@@ -99,6 +99,7 @@ class RefusalCause(StrEnum):
     """A reason for refusing a command, other than the run's status."""
 
     DELETED = "deleted"
+    CHANGED = "changed"  # It was refused, but would be allowed by now.
     UNDONE = "undone"
     BEING_UNDONE = "being_undone"
     UNDO_FAILED = "undo_failed"
@@ -134,6 +135,9 @@ class Wording(NamedTuple):
 
 WORDINGS = {
     RefusalCause.DELETED: Wording(gettext_noop("deleted"), gettext_noop("it has been deleted")),
+    RefusalCause.CHANGED: Wording(
+        gettext_noop("changed in the meantime"), gettext_noop("it has just changed. Try again")
+    ),
     RefusalCause.UNDONE: Wording(
         gettext_noop("with an undo"),
         gettext_noop(
