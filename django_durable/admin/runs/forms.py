@@ -41,11 +41,12 @@ class ReasonForm(forms.Form):
 class MessageForm(ReasonForm):
     """A form for sending a message to a run, or for approving or denying an agent's tool call.
 
-    The `reason` field is used only when a call is denied.
+    The buttons for a call set `is_decision`. The `reason` field is used only when a call is denied.
     """
 
     topic = forms.CharField(required=False, label=gettext_lazy("Topic"), max_length=200)
     message = JSONTextField(label=gettext_lazy("Message, as JSON"))
+    is_decision = forms.BooleanField(required=False, widget=forms.HiddenInput)
 
 
 class ArgumentsForm(forms.Form):
