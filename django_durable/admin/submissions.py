@@ -3,6 +3,8 @@
 Django masks the CSRF token differently each time that it renders a page, so the token identifies the page. A
 submission is recorded in the same transaction as its effect. A concurrent repeat therefore waits for the
 outcome, and a crash leaves neither behind.
+
+The Back button loads a page anew, so `resubmit.js` gives its form the token that it was submitted with.
 """
 
 import hashlib
@@ -24,6 +26,8 @@ from django_durable.database.retry import run_in_transaction
 from django_durable.models.submission import Submission
 
 KEPT = timedelta(days=30)
+# These don't tell forms apart: a comment, and what a question has said, which may differ once it is reloaded.
+INCIDENTAL = frozenset({"reason", "at", "counted", "counted-from_step", "named"})
 
 
 def acts_once(view: Callable[..., Any]) -> Callable[..., Any]:
@@ -68,10 +72,10 @@ def _submit(request: HttpRequest, respond: Callable[[], Any], using: str) -> Any
 
 def _identify(request: HttpRequest) -> str:
     """Return a digest of the URL and the values, which tell the forms and buttons of one page apart."""
-    values = sorted(each for each in request.POST.lists() if each[0] != "reason")  # That is only a comment.
-    return hashlib.sha256(
-        json.dumps([str(request.user.pk), request.get_full_path(), values]).encode()
-    ).hexdigest()
+    given = sorted(
+        each for each in (*request.GET.lists(), *request.POST.lists()) if each[0] not in INCIDENTAL
+    )
+    return hashlib.sha256(json.dumps([str(request.user.pk), request.path, given]).encode()).hexdigest()
 
 
 def _peek_at_messages(request: HttpRequest) -> list[tuple[int, str]]:
