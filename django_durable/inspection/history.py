@@ -353,6 +353,8 @@ class Timeline:
     def _find_begin(self, record: Record) -> datetime:
         """Estimate when a call with no recorded start began, from the end of the call before it."""
         reached = self._reached.get(record.branch) or self._reached.get("")
+        if numbering.is_keyed(record.branch) and record.branch not in self._reached and self.calls:
+            reached = self.calls[-1].begin  # Any task may have entered the block, as an agent's do.
         if record.started_at >= self.created_at:
             reached = max(reached or self.created_at, self._first_due)
         return min(reached or record.started_at, record.started_at)
