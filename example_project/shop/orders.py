@@ -6,7 +6,7 @@ the run enforces that, even if two requests arrive together.
 
 from collections.abc import Sequence
 from decimal import Decimal
-from uuid import UUID, uuid4
+from uuid import NAMESPACE_URL, UUID, uuid4, uuid5
 
 from django.db import transaction
 
@@ -31,6 +31,16 @@ def place_order(
         )
         fulfil.using(id=order.workflow_id, **order.run_options).enqueue(order.pk)
     return order
+
+
+def place_again(declined: Order) -> Order:
+    """Place a copy of a declined order, at its old prices. Further calls return the same copy."""
+    basket = [
+        (Product(pk=line.product_id, price=line.unit_price), line.quantity) for line in declined.lines.all()
+    ]
+    return place_order(
+        declined.email, declined.card, basket, uuid5(NAMESPACE_URL, declined.get_absolute_url())
+    )
 
 
 @transaction.atomic

@@ -30,6 +30,8 @@ from django_durable import (
 )
 from shop import emails, gateway, imports, warehouse
 from shop.models import CatalogueImport, Order, Product, Shipment
+from shop.models.order import OrderDeclined
+lazy from shop import orders  # It imports this module.
 
 logger = logging.getLogger(__name__)
 
@@ -55,7 +57,10 @@ def close_order(run: Handle[str]) -> None:
 def fulfil(order_id: int) -> str:
     """Reserve, charge and ship an order. If a step fails, `refund` and `release` undo the work."""
     confirm_separately = patch("confirm separately")
-    reserve(order_id)
+    try:
+        reserve(order_id)
+    except OrderDeclined:  # Staff have started over, with a fork or a resume.
+        return f"placed again as {place_again(order_id)}"
     payment_reference = charge(order_id)
     ship(order_id, payment_reference)
     if confirm_separately:
@@ -94,6 +99,11 @@ def _lock_open_order(order_id: int) -> Order:
 def reserve(order_id: int) -> None:
     """Reserve the stock. An atomic step commits its writes with its record, so they happen exactly once."""
     warehouse.reserve(_lock_open_order(order_id))
+
+
+@step(atomic=True)
+def place_again(order_id: int) -> str:
+    return orders.place_again(Order.objects.get(pk=order_id)).number
 
 
 @step(max_attempts=5, limit_key="payments")
@@ -206,6 +216,6 @@ def report() -> int:
 @step(max_attempts=5)
 def mail_report(until: datetime | None, *, idempotency_key: str = "") -> int:
     until = until or timezone.now()  # A run that was started manually has no scheduled time.
-    orders = Order.objects.filter(created_at__gte=until - timedelta(days=1), created_at__lt=until).count()
-    emails.send_report(until, orders, idempotency_key or f"{until:%Y-%m-%d}")
-    return orders
+    count = Order.objects.filter(created_at__gte=until - timedelta(days=1), created_at__lt=until).count()
+    emails.send_report(until, count, idempotency_key or f"{until:%Y-%m-%d}")
+    return count

@@ -14,6 +14,10 @@ class OrderClosed(Exception):
     """The order has been shipped or declined, which is final."""
 
 
+class OrderDeclined(OrderClosed):
+    """The order has been declined, so starting over takes a new one."""
+
+
 class Order(models.Model):
     """A customer's order, which is processed by the `fulfil` workflow."""
 
@@ -55,8 +59,10 @@ class Order(models.Model):
 
         Staff can resume, rewind or fork a run at any time, so each step asks this before it acts.
         """
-        if self.state != self.State.PLACED:
-            raise OrderClosed(f"{self} has already been {self.state}. Place a new order instead.")
+        if self.state == self.State.DECLINED:
+            raise OrderDeclined(f"{self} has been declined. To place it again, fork its run from step 1.")
+        if self.state == self.State.SHIPPED:
+            raise OrderClosed(f"{self} has already been shipped.")
 
     @property
     def number(self) -> str:

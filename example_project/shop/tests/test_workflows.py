@@ -101,14 +101,17 @@ class FulfilTests(TestCase):
         ]
         return order.state, order.shipments.count(), self.on_hand(), shares, len(mail.outbox)
 
-    def test_a_declined_order_stays_declined_if_its_run_is_resumed_or_forked(self) -> None:
+    def test_a_declined_order_is_placed_again_once_if_its_run_is_resumed_or_forked(self) -> None:
         order = create_order(self.heathrow)
         run = fulfil.using(id=order.workflow_id).enqueue(order.pk)
-        for command in (run.cancel, run.resume, run.retry, run.fork):
+        run.cancel()
+        drain()
+        for command in (run.resume, run.fork, run.fork):
             command()
             drain()
-            assert self.outcome(order) == ("declined", 0, 10, [], 1)
+            assert self.outcome(order) == ("declined", 0, 9, [1], 2)
             assert progress.get_order_progress(order).state == "Declined"
+            assert Order.objects.exclude(pk=order.pk).get().state == Order.State.SHIPPED
 
     def test_a_shipped_order_is_not_repeated_if_its_run_is_forked_or_rewound(self) -> None:
         order = self.fulfil()
@@ -128,12 +131,15 @@ class FulfilTests(TestCase):
             drain()
             assert self.outcome(order) == ("shipped", 1, 9, [1], 1)
 
-    def test_a_refunded_order_is_not_charged_again_by_a_fork(self) -> None:
+    def test_a_fork_of_a_refunded_order_ships_a_new_order_at_the_old_price(self) -> None:
         with fail_step(ship, OSError):
             order = self.fulfil()
-        retrieve(order.workflow_id).fork()
+        Product.objects.update(price=1000)
+        fork = retrieve(order.workflow_id).fork()
         drain()
-        assert self.outcome(order) == ("declined", 0, 10, [1, -1], 1)
+        new = Order.objects.exclude(pk=order.pk).get()
+        assert fork.result() == f"placed again as {new.number}"
+        assert (order.state, self.outcome(new)) == ("declined", ("shipped", 1, 9, [1, -1, 1], 2))
         assert "is being refunded" in mail.outbox[0].body
 
     def test_an_order_that_exceeds_the_stock_reserves_nothing(self) -> None:
