@@ -24,6 +24,7 @@ from django_durable.admin.base import DurableAdmin, log, may, require
 from django_durable.admin.display import back
 from django_durable.database import statements
 from django_durable.exceptions import DurableError, InvalidSchedule
+from django_durable.models.base import Declarable
 
 if TYPE_CHECKING:
     ModelForm = forms.ModelForm[Any]
@@ -230,7 +231,7 @@ class DeclarableAdmin(EditableAdmin):
     def find_reason_to_keep(self, row: Any) -> str:
         return self.explain_read_only(row)
 
-    def explain_read_only(self, row: Any) -> str:
+    def explain_read_only(self, row: Declarable | None) -> str:
         if row is None or not row.declared_in:
             return ""
         return _("These limits are declared in %s. Change them there, and run migrate.") % row.declared_in

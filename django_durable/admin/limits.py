@@ -64,7 +64,7 @@ class LimitForm(EditForm):
 
     def clean(self) -> None:
         super().clean()
-        key = self.cleaned_data.get("key")
+        key = self.cleaned_data.get("key", "")
         is_unasked = key and not self.errors and key != self.cleaned_data["asked_about"]
         if is_unasked and (source := Limit.objects.find_source(key)):
             self._offer_inherited(key, source)

@@ -13,6 +13,7 @@ from typing import Any, TextIO
 from django.apps import apps as installed
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections, router
+from django.db.models import QuerySet
 
 from django_durable.core.adapters import adapters
 from django_durable.core.conf import settings
@@ -62,7 +63,7 @@ def sync_limits(using: str) -> list[str]:
             reports.append(f"Changed the {_name(row)}: {changes}.")
         if changes or not stored.code_owned:
             values = {field.name: getattr(row, field.name) for field in row.list_options()}
-            rows = type(row)._default_manager.using(using)
+            rows: QuerySet[Any] = type(row)._default_manager.using(using)
             rows.update_or_create(pk=row.pk, defaults={**values, "code_owned": True})
     reports += _release_others(Queue.objects.using(using), [each.pk for each in _get_declared_queues(using)])
     reports += _release_others(Limit.objects.using(using), [*settings().limits, *_list_task_rates()])
