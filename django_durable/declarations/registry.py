@@ -606,6 +606,13 @@ class Registry:
             raise UnknownWorkflow(name, self.meant_by(name))
         return self._declared[name]
 
+    def list_names(self, name: str) -> tuple[str, ...]:
+        """Return a workflow's current name and then its aliases, which older runs may have."""
+        if not self.has_imported(name):
+            return (name,)
+        declaration = self._declared[name]
+        return (declaration.name, *declaration.aliases)
+
     def find_adapter(self, name: str) -> Adapter | None:
         """Return the adapter if `name` is registered as a task of another library, such as Celery."""
         if name in self:

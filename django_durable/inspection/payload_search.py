@@ -216,7 +216,7 @@ def _find_positions(name: str) -> dict[int, list[str]]:
     for workflow in list_workflow_names():
         for position, each in enumerate(name_positions(workflow, len(list_parameters(workflow) or ()))):
             if each.lower() == name.lower():
-                positions[position] += [workflow, *registry.workflows.get(workflow).aliases]
+                positions[position] += registry.workflows.list_names(workflow)
     return positions
 
 

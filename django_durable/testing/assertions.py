@@ -60,7 +60,7 @@ def enqueued(workflow: Any = None, *, queue: str | None = None) -> list[Enqueued
     """
     rows = WorkflowStatus.objects.filter(status__in=NOT_STARTED)
     if workflow is not None:
-        rows = rows.filter(name=_get_name(workflow))
+        rows = rows.filter(name__in=workflows.list_names(_get_name(workflow)))
     if queue is not None:
         rows = rows.filter(queue=queue)
     rows = rows.order_by("created_at", "seq", "id")
