@@ -1,0 +1,23 @@
+from django.db import migrations, models
+
+from django_durable.migrations._schema import AddIndexBesideWrites
+from django_durable.models.fields import ContentsIndex, LowerCaseValues
+
+
+class Migration(migrations.Migration):
+    atomic = False
+
+    dependencies = [
+        ("durable", "0054_indexes_of_cancelled_runs"),
+    ]
+
+    operations = [
+        AddIndexBesideWrites(
+            model_name="workflowstatus",
+            index=ContentsIndex(
+                LowerCaseValues("attributes"),
+                condition=~models.Q(attributes={}),
+                name="durable_attribute_values",
+            ),
+        ),
+    ]
