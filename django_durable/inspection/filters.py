@@ -19,11 +19,13 @@ from django_durable.core.states import ALL_STATUSES, RETRYING, Status, find_stat
 from django_durable.core.validators import check_aware_datetime, check_boolean, check_integer, invalid
 from django_durable.database import statements
 from django_durable.declarations import discovery
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
+from django_durable.inspection.attribute_search import has_attributes
 from django_durable.inspection.names import find_unknown
 from django_durable.inspection.payload_search import NO_RUNS
-from django_durable.inspection.search import has_attributes, has_error, matches_search, with_kind
+from django_durable.inspection.search import has_error, matches_search, search_families, with_kind
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.redaction import redacts
@@ -59,7 +61,7 @@ class Filters:
     `queue`, `name`, `app_version`, `partition_key`, `limit_key` and `deduplication_id` match the options of
     the same names. `created_after`, `created_before`, `started_after`, `started_before`, `completed_after`
     and `completed_before` take aware datetimes. In place of a string, you can pass a list to match any of its
-    values.
+    values. `name` also matches the runs that are stored under a workflow's aliases.
 
     Args:
         ids: Run ids or handles.
@@ -180,7 +182,6 @@ def _check_strings(name: str, value: Any) -> tuple[str, ...] | None:
 COLUMNS = {
     "ids": "pk",
     "queue": "queue",
-    "name": "name",
     "app_version": "app_version",
     "partition_key": "partition_key",
     "limit_key": "limit_key",
@@ -212,6 +213,7 @@ def _has_executor(executor: str) -> Q:
 
 # The other filters that match any of several strings, with the function that builds the condition for one.
 CONDITIONS: dict[str, Callable[[str], Q]] = {
+    "name": lambda name: Q(name__in=workflows.list_names(name)),
     "status": has_status,
     "error": has_error,
     "executor": _has_executor,
@@ -295,7 +297,8 @@ def _matches_term(term: str, using: str, *, retrying: bool) -> Q:
     if not statements.is_storable(term):
         return NO_RUNS
     discovery.import_available()  # A search needs the names of the workflows and of their parameters.
-    return matches_search(with_kind(term, using, payloads=not redacts()), using, retrying=retrying)
+    term = with_kind(term, using, payloads=not redacts())
+    return matches_search(term, using, retrying=retrying) | search_families(term, using).condition
 
 
 def _storable(strings: Collection[str]) -> list[str]:

@@ -6,18 +6,18 @@ A prefix says what to search. A term without one finds all that it could mean, a
 import contextlib
 import json
 import re
-from collections.abc import Mapping
+from datetime import datetime
 from functools import reduce
 from operator import and_, or_
-from typing import Any
 
 from django.db.models import Q, Value
 from django.db.models.lookups import Exact, IRegex
 
-from django_durable.core.options import Options
 from django_durable.core.states import RETRYING, Status
 from django_durable.database.statements import LAST_LETTER
+from django_durable.declarations.registry import workflows
 from django_durable.exceptions import InvalidOption
+from django_durable.inspection.attribute_search import Families, find_families, has_attribute
 from django_durable.inspection.payload_search import (
     ELLIPSIS,
     JSON_STRING,
@@ -28,6 +28,7 @@ from django_durable.inspection.payload_search import (
     has_attribute_text,
     has_error_text,
     has_failing_step,
+    list_workflow_names,
     to_pattern,
 )
 from django_durable.models import Queue, WorkflowStatus
@@ -120,6 +121,16 @@ def matches_by_index(term: str, using: str) -> Q:
     return reduce(or_, found)
 
 
+def search_families(
+    term: str, using: str, *, most: int | None = None, until: datetime | None = None
+) -> Families:
+    """Find the runs that a broad term matches besides: those whose attributes have it, and all below them."""
+    kind, text = split_search(with_kind(term, using, payloads=True))
+    if kind not in BROAD or not _is_allowed("attribute", kind):
+        return Families()
+    return find_families(_trim(text)[:LONGEST_TEXT], using, most=most, until=until)
+
+
 def _build_search(kind: str, text: str, using: str) -> Q:
     match kind:
         case "prefix":
@@ -129,8 +140,10 @@ def _build_search(kind: str, text: str, using: str) -> Q:
             return Q(queue__in=queues, deduplication_id=text)
         case "partition" | "limit":
             return Q((f"{kind}_key", text))
-        case "name" | "queue":
-            return Q((kind, text))
+        case "name":
+            return Q(name__in=workflows.list_names(text))
+        case "queue":
+            return Q(queue=text)
         case "error":
             return has_error(text)
         case "about":
@@ -174,11 +187,21 @@ def _has_label(text: str) -> Q:
     columns = ("id", "name", "queue", "partition_key", "limit_key")
     return (
         reduce(or_, (Q((f"{column}__iregex", pattern)) for column in columns))
+        | Q(name__in=_list_renamed(text))
         | Q(deduplication_id__iregex=f"^{pattern}$")
         | Q(status=Status.WAITING, wait_topic__iregex=pattern)
         | _has_error_class(text)
         | _is_retrying(text)
     )
+
+
+def _list_renamed(text: str) -> list[str]:
+    """Return all the names of each workflow that has aliases, and has `text` in any of its names."""
+    found: list[str] = []
+    for names in map(workflows.list_names, list_workflow_names()):
+        if len(names) > 1 and any(text.lower() in name.lower() for name in names):
+            found += names
+    return found
 
 
 def _has_error_class(text: str) -> Q:
@@ -236,33 +259,3 @@ def _is_retrying(name: str) -> Q:
 def _begins(term: str) -> Q:
     """Match an id prefix with a range, because an index in the database's collation cannot serve LIKE."""
     return Q(pk__gte=term, pk__lt=term + LAST_LETTER, pk__startswith=term)
-
-
-def has_attribute(term: str) -> Q:
-    """Build a filter for the runs whose `attributes` match a search term of the form `name=value`.
-
-    `order=4711` finds either the number or the string, and `customer.id=7` looks inside a nested dict.
-    """
-    path, _equals, value = map(str.strip, term.partition("="))
-    values = [value]
-    with contextlib.suppress(ValueError, RecursionError):
-        values.append(json.loads(value))
-    wanted = NO_RUNS
-    for each in values:
-        # No run can have a value that `using()` rejects, such as NaN.
-        with contextlib.suppress(InvalidOption):
-            wanted |= has_attributes(_nested(path.split("."), each))
-    return wanted
-
-
-def has_attributes(attributes: Mapping[str, Any]) -> Q:
-    """Build a filter for the runs whose `attributes` contain these, with the same keys and types."""
-    contains = Q(attributes__contains=Options(attributes=attributes).attributes)
-    # The redundant condition lets PostgreSQL use the partial index.
-    return contains & ~Q(attributes={}) if attributes else contains
-
-
-def _nested(keys: list[str], value: Any) -> Any:
-    for key in reversed(keys):
-        value = {key: value}
-    return value

@@ -10,7 +10,7 @@ from django.contrib.auth.models import Group
 from django.core.management import call_command
 from django.db.models import F
 
-from django_durable import schedule, schedules
+from django_durable import control, schedule, schedules
 from django_durable.declarations.registry import workflows
 from django_durable.exceptions import ConflictingWorkflow, Deduplicated
 from django_durable.models import Schedule, WorkflowStatus
@@ -123,3 +123,9 @@ def test_a_renamed_schedule_catches_up_unless_its_times_have_changed(deploy, eve
     migrate()
     fire_schedules()
     assert WorkflowStatus.objects.count() == runs
+
+
+def test_a_filter_by_name_finds_the_runs_under_a_tasks_former_name(deploy):
+    old = deploy("export").enqueue(7)
+    renamed = deploy("write_export")
+    assert [run.id for run in control.list_workflows(name=renamed.run_name)] == [old.id]

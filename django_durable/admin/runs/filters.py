@@ -3,6 +3,7 @@
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from functools import cached_property
 from typing import Any
 
 from django.db.models import Q, QuerySet
@@ -30,8 +31,9 @@ from django_durable.core.states import (
     WITHOUT_CODE,
     Status,
 )
-from django_durable.database import statements
+from django_durable.database import routing, statements
 from django_durable.exceptions import InvalidOption
+from django_durable.inspection.attribute_search import Families
 from django_durable.inspection.filters import Filters, build_condition
 from django_durable.inspection.search import (
     BROAD,
@@ -39,6 +41,7 @@ from django_durable.inspection.search import (
     SCANNED,
     matches_by_index,
     matches_search,
+    search_families,
     split_search,
     with_kind,
 )
@@ -104,9 +107,10 @@ NOT_ENDED = (
 # The maximum number of ended runs to scan for a rare queue or workflow name. The scan takes 10 ms.
 MAX_SCANNED = 50_000
 MAX_SEARCHED = 5_000  # the same for text, which costs more per row
+MAX_FAMILY = 5_000  # the most runs to collect by an attribute's value, with their descendants
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ChosenRuns:
     """The runs that a list's URL filters select, excluding those that changed after the time `at`."""
 
@@ -150,10 +154,18 @@ class ChosenRuns:
     def searches_broadly(self) -> bool:
         return self.filters.get("q", "").partition(":")[0] in BROAD
 
+    @cached_property
+    def families(self) -> Families:
+        return search_families(self._term, routing.current(), most=MAX_FAMILY, until=self.at)
+
+    @property
+    def _term(self) -> str:
+        term = self.filters.get("q", "")
+        return term if statements.is_storable(term) else ""
+
     def find_by_index(self, using: str) -> Q:
         """Return a query condition for the runs that a limited search finds at any age, through an index."""
-        term = self.filters.get("q", "")
-        return matches_by_index(term if statements.is_storable(term) else "", using)
+        return matches_by_index(self._term, using) | self.families.condition
 
     def rows(self, using: str) -> QuerySet[Any]:
         """Return the runs that match the filters and haven't changed since they were selected."""
@@ -172,7 +184,8 @@ class ChosenRuns:
         """Return the query condition for the URL filter `name=value`, or None if nothing can match."""
         if name == "q":
             # from_request() has already restricted the term to what the user may search.
-            return matches_search(value, using, retrying=self.filters.get("status") == RETRYING)
+            found = matches_search(value, using, retrying=self.filters.get("status") == RETRYING)
+            return found | self.families.condition
         if (parsed := FILTERS[name].parse(value, self.at)) is None:
             return None
         condition = build_condition(Filters(**{FILTERS[name].argument: parsed}), using)
@@ -186,6 +199,8 @@ class ChosenRuns:
         words = {name: FILTERS[name].words(value) for name, value in self.filters.items()}
         for name in words.keys() & SCAN_LIMITS if self.searches_broadly else ():
             words[name] = _("%(recent)s or an exact match") % {"recent": words[name]}
+        if not self.families.is_complete:
+            words["q"] += " " + _("(too many matches to include all older runs and children)")
         return ", ".join(words.values())
 
 

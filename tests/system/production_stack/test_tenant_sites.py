@@ -437,3 +437,25 @@ with schema_context("red"):
 report([each.status for each in runs])
 """
     assert run(shop, source, TENANT_TYPES="1") == ["CANCELLED", "DELAYED"]
+
+
+def test_the_public_admin_finds_the_orders_of_all_tenants_and_tells_their_rows_apart(shop):
+    source = """
+Note.objects.create(pk=45)
+for schema in ("red", "blue"):
+    with schema_context(schema):
+        about = Note.objects.create(pk=45)
+        hold.using(id=f"{schema}-45", about=about, attributes={"number": "W-00045"}, delay=3600).enqueue()
+public, runs = log_in("public"), "/admin/durable/workflowstatus/"
+
+def find(**filters):
+    text = public.get(runs, filters).text
+    return [each for each in ("red-45", "blue-45") if f"{runs}{each}/change/" in text]
+
+seen = [find(), find(q="Order w-00045"), find(q="red/shop.note:45"), find(about="blue/shop.note:45")]
+page = public.get(f"{runs}red-45/change/").text
+links = ["/admin/shop/note/45/" in text for text in (page, public.get(runs).text)]
+report([*seen, "red/shop.note:45" in page, links, log_in("red").get(runs, {"q": "W-00045"}).status_code])
+"""
+    both = ["red-45", "blue-45"]
+    assert run(shop, source) == [both, both, ["red-45"], ["blue-45"], True, [False, False], 404]
