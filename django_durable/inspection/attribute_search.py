@@ -73,7 +73,7 @@ def find_families(text: str, using: str, *, most: int | None, until: datetime | 
 
 def _read_term(text: str) -> tuple[list[dict[str, Any]], list[Any]]:
     """Return the attributes that a search term could mean, and the values that it could be."""
-    values = _list_values(text)
+    values = [each for each in _list_values(text) if not isinstance(each, list | dict)]
     path, _equals, value = map(str.strip, text.partition("="))
     if not value and (written := NUMBER.fullmatch(text)):
         if written["label"] and written["number"].isdecimal():
