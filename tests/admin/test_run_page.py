@@ -33,7 +33,7 @@ from django_durable import (
     workflow,
     write_stream,
 )
-from django_durable.admin.runs import detail, steps
+from django_durable.admin.runs import steps
 from django_durable.admin.runs.timeline import FULL_WIDTH, TimeRange, TimeScale
 from django_durable.inspection import history
 from django_durable.models import Executor, Limit, Message, Queue, WorkflowStatus
@@ -655,9 +655,7 @@ def test_no_query_of_the_page_scans_a_big_table(admin_client):
                 assert "Index Cond" in plan, plan
 
 
-def test_the_page_of_a_run_that_has_just_ended_refreshes_for_its_last_log_lines(admin_client, monkeypatch):
-    monkeypatch.setattr(detail, "FLUSH_TIMEOUT", 600)
+def test_the_page_of_a_run_that_has_ended_keeps_refreshing(admin_client):
     run = run_in(Status.ERROR)
-    assert shown(admin_client, run)["refresh"] > 0
     shift(601)
-    assert shown(admin_client, run)["refresh"] == 0
+    assert shown(admin_client, run)["refresh"] > 0

@@ -212,7 +212,6 @@ def test_a_log_waits_while_it_is_scrolled_up_and_then_catches_up_with_the_ended_
         run.stream_entries.create(key=LOG_STREAM, position=number, step=0, value=value, written_at=Now())
 
     monkeypatch.setattr(detail, "REFRESH", 1)
-    monkeypatch.setattr(detail, "FLUSH_TIMEOUT", 0)
     run = WorkflowStatus.objects.get(pk="export-next")
     for number in range(60):
         write_line(number)
@@ -223,6 +222,7 @@ def test_a_log_waits_while_it_is_scrolled_up_and_then_catches_up_with_the_ended_
     write_line(60)
     control.cancel(run.id)
     hands.sees("Cancelled")
+    hands.sees("may be out of date")
     assert "Line 60" not in log.inner_text()
 
     log.evaluate("log => log.scrollTo(0, 0)")
