@@ -34,7 +34,7 @@ from django_durable.run_progress import RunProgress, progress_of
 MaySee = Callable[[HttpRequest, str], bool]
 
 PAUSE = 1.0  # seconds between two polls of a run
-# After this many polls without a change, send a comment so that proxies don't close the connection.
+# After this many polls without a change, repeat the event, so that proxies and the page see that it is alive.
 KEEPALIVE_POLLS = 15
 EVENTS = "text/event-stream"
 # These keep nginx from buffering a stream, and GZipMiddleware from compressing it.
@@ -103,11 +103,9 @@ async def follow(progress: RunProgress) -> AsyncIterator[str]:
         now = await sync_to_async(_poll)(progress.id)
         if now is None:
             return
-        if now != progress:
+        if now != progress or polls == KEEPALIVE_POLLS:
             progress, polls = now, 0
             yield _format_event(progress)
-        elif polls % KEEPALIVE_POLLS == 0:
-            yield ":\n\n"
 
 
 def _poll(run_id: str) -> RunProgress | None:

@@ -9,7 +9,7 @@ from django.http import HttpResponse
 from django.template import Context, Template
 from django.urls import path
 
-from django_durable import set_event, sleep, workflow
+from django_durable import control, set_event, sleep, workflow
 from django_durable.testing import drain, shift
 from django_durable.views import RunView
 
@@ -87,3 +87,35 @@ def test_the_progress_bar_says_when_it_is_out_of_date_and_recovers(browser, live
         playwright.expect(notice).to_be_hidden(timeout=20_000)
     drain()
     playwright.expect(shown.locator(".durable-state")).to_have_text("Succeeded", timeout=20_000)
+
+
+@pytest.mark.parametrize("is_open_before", [True, False])
+def test_the_progress_bar_follows_a_run_that_is_cancelled_and_resumed(browser, live_server, is_open_before):
+    run = workflow(name="browsed.export")(lambda: None).enqueue()
+    if not is_open_before:
+        run.cancel()
+    shown = browser.new_page()
+    shown.add_init_script(
+        "ends = []; addEventListener('durable:ended', (end) => ends.push(end.detail.label))"
+    )
+    shown.goto(f"{live_server.url}/page/{run.id}/")
+    state = shown.locator(".durable-state")
+    if is_open_before:
+        run.cancel()
+    playwright.expect(state).to_have_text("Cancelled", timeout=20_000)
+    control.resume(run)
+    playwright.expect(state).to_have_text("Queued", timeout=20_000)
+    playwright.expect(shown.get_by_role("progressbar")).to_be_visible()
+    drain()
+    playwright.expect(state).to_have_text("Succeeded", timeout=20_000)
+    assert shown.evaluate("ends") == ["Cancelled"] * is_open_before + ["Succeeded"]
+
+
+def test_the_progress_bar_says_when_the_server_does_not_answer(browser, live_server):
+    run = workflow(name="browsed.export")(lambda: None).enqueue()
+    shown = browser.new_page()
+    shown.clock.install()
+    shown.route("**/runs/**", lambda route: None)
+    shown.goto(f"{live_server.url}/page/{run.id}/")
+    shown.clock.fast_forward(21_000)
+    playwright.expect(shown.get_by_text("Out of date")).to_be_visible()
