@@ -45,7 +45,8 @@ def events(request: HttpRequest, run_id: str) -> StreamingHttpResponse:
 
 
 def _stream_events(run_id: str, seen: int) -> Iterator[str]:
-    yield ": connected\n\n"  # The server holds back the headers until there is something to send.
+    if not progress.get_question(run_id).apology:
+        yield "event: start\ndata:\n\n"  # The page may show an apology, if the run has been resumed.
     for position, value in enumerate(read_stream(run_id, "support", seen), seen + 1):
         yield f"id: {position}\ndata: {json.dumps(value)}\n\n"
     yield f"event: end\ndata: {json.dumps(progress.get_question(run_id).apology)}\n\n"

@@ -100,6 +100,13 @@ def test_an_impatient_customer_on_a_bad_connection_is_charged_once(shop: Shop, p
     shop.shell(f"from django_durable import control; control.cancel({question!r})")
     page.get_by_text("Please ask again").wait_for()
     page.screenshot(path=shop.files / "question.png", full_page=True)
+    with page.expect_response("**/events/"):  # Asking again is no fault, and repeats nothing.
+        pass
+    assert page.get_by_text("may be out of date").is_hidden()
+    assert page.get_by_text("Please ask again").count() == 1
+    shop.shell(f"from django_durable import control; control.resume({question!r})")
+    page.get_by_text("waiting for the shop's approval").wait_for()
+    assert page.get_by_text("Please ask again").count() == 0
 
     page.get_by_role("link", name="Your order").click()
     page.get_by_role("link", name="My print arrived torn").wait_for()

@@ -5,6 +5,7 @@ const list = document.querySelector("[data-progress]");
 const badge = document.querySelector("[data-badge]");
 const stale = document.querySelector("[data-stale]");
 const POLL_INTERVAL = 600;
+let hasEnded = list?.hasAttribute("data-ended"); // Staff may still retry or resume its runs.
 
 function showStages(stages) {
   const names = stages.map((stage) => stage.name).join();
@@ -20,15 +21,16 @@ function showStages(stages) {
 }
 
 async function poll() {
-  let delay = POLL_INTERVAL;
+  let delay = hasEnded ? 5 * POLL_INTERVAL : POLL_INTERVAL;
   try {
     const response = await fetch(list.dataset.progress, { signal: AbortSignal.timeout(10_000) });
     if (!response.ok) throw new Error(response.status);
     const progress = await response.json();
-    if (progress.ended) {
+    if (progress.ended && !hasEnded) {
       location.reload();
       return;
     }
+    hasEnded = progress.ended;
     showStages(progress.stages);
     badge.textContent = progress.state;
     badge.dataset.tone = progress.tone;

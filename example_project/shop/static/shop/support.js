@@ -44,12 +44,11 @@ function show({ data }) {
   }
 }
 
-function finish({ data }) {
+function finish(apology) {
   for (const line of list.querySelectorAll('[data-state="running"]')) {
     line.dataset.state = "failed";
     line.querySelector(".note").textContent = "stopped";
   }
-  const apology = JSON.parse(data);
   if (apology) add(apology, "support", "failed");
 }
 
@@ -62,18 +61,29 @@ function clear() {
 // starts from the beginning.
 function listen() {
   const events = new EventSource(list.dataset.events);
+  let hasFailed = false;
+  let hasJustEnded = false;
   events.addEventListener("open", clear, { once: true });
   events.onopen = () => {
     stale.hidden = true;
   };
   events.onmessage = show;
   events.onerror = () => {
-    stale.hidden = false;
+    stale.hidden = hasJustEnded;
+    hasJustEnded = false;
     if (events.readyState === EventSource.CLOSED) setTimeout(listen, RETRY_DELAY);
   };
-  events.addEventListener("end", (event) => {
+  events.addEventListener("end", ({ data }) => {
+    const apology = JSON.parse(data);
+    if (!hasFailed) finish(apology);
+    // Staff may resume or retry a run that has failed, so let the EventSource ask again.
+    if (apology) hasFailed = hasJustEnded = true;
+    else events.close();
+  });
+  events.addEventListener("start", () => {
+    if (!hasFailed) return;
     events.close();
-    finish(event);
+    listen();
   });
 }
 
