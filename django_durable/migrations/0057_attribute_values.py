@@ -16,7 +16,7 @@ class Migration(migrations.Migration):
             model_name="workflowstatus",
             index=ContentsIndex(
                 LowerCaseValues("attributes"),
-                condition=~models.Q(attributes={}),
+                condition=~models.Q(attributes__contained_by={}),
                 name="durable_attribute_values",
             ),
         ),

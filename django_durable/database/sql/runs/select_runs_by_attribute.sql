@@ -10,14 +10,22 @@
 --   until       leaves out the runs that were created later; null for none
 --   most        the maximum number of rows; null for all
 WITH RECURSIVE found AS (
-    SELECT w.id, w.created_at, true AS matches
-    FROM durable_workflow_status AS w
-    WHERE NOT w.attributes = '{}' AND (
-        w.attributes @> ANY(%(attributes)s::text[]::jsonb[])
-        OR lower(jsonb_path_query_array(
+    -- Look up one at a time. With ANY(), PostgreSQL reads the whole index if its statistics say that it is empty.
+    SELECT own.id, own.created_at, true AS matches
+    FROM unnest(%(attributes)s::text[]::jsonb[]) AS wanted
+    CROSS JOIN LATERAL (
+        SELECT w.id, w.created_at FROM durable_workflow_status AS w
+        WHERE NOT w.attributes = '{}' AND w.attributes @> wanted OFFSET 0
+    ) AS own
+    UNION ALL
+    SELECT own.id, own.created_at, true
+    FROM unnest(lower(%(values)s::text)::jsonb[]) AS wanted
+    CROSS JOIN LATERAL (
+        SELECT w.id, w.created_at FROM durable_workflow_status AS w
+        WHERE NOT w.attributes <@ '{}' AND lower(jsonb_path_query_array(
             w.attributes, 'strict $.** ? (@.type() == "string" || @.type() == "number")'
-        )::text)::jsonb @> ANY(lower(%(values)s::text)::jsonb[])
-    )
+        )::text)::jsonb @> wanted OFFSET 0
+    ) AS own
     UNION
     SELECT below.id, below.created_at, false
     FROM found
