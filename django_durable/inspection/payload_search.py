@@ -216,7 +216,7 @@ def _find_positions(name: str) -> dict[int, list[str]]:
         names = registry.name_parameters(registry.workflows.list_parameters(workflow) or ())
         for position, each in enumerate(names):
             if each.lower() == name.lower():
-                positions[position] += [workflow, *registry.workflows.get(workflow).aliases]
+                positions[position] += registry.workflows.list_names(workflow)
     return positions
 
 
