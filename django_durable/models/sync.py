@@ -73,7 +73,8 @@ def sync_limits(using: str) -> list[str]:
 def _release_others(rows: SettableQuerySet[Any], declared: list[str]) -> list[str]:
     """Make the rows that aren't declared editable again, and return a sentence about each."""
     released = list(rows.filter(code_owned=True).exclude(pk__in=declared))
-    rows.filter(pk__in=[row.pk for row in released]).update(code_owned=False)
+    if released:
+        rows.filter(pk__in=[row.pk for row in released]).update(code_owned=False)
     return [f"This code doesn't declare the {_name(row)}, which keeps its values." for row in released]
 
 
@@ -154,12 +155,12 @@ def _pair_with_stored(using: str) -> list[tuple[Declarable, Declarable | None]]:
     stored_queues = Queue.objects.using(using).in_bulk([queue.name for queue in queues])
     pairs: list[tuple[Declarable, Declarable | None]] = [(q, stored_queues.get(q.name)) for q in queues]
 
-    declared = [limit.key for limit in declared_limits()]
-    patterns = limits.filter(pattern=True).in_bulk()
     task_rates = _list_task_rates()
-    stored_limits = limits.in_bulk([*declared, *task_rates])
+    keys = {*(limit.key for limit in declared_limits()), *task_rates}
+    stored_limits = limits.in_bulk(keys)
+    patterns = limits.filter(pattern=True).in_bulk() if keys else {}
     # A limit inherits from patterns that are shorter than itself, so those have to be complete first.
-    for key in sorted({*declared, *task_rates}, key=lambda key: (len(key.removesuffix("*")), "*" not in key)):
+    for key in sorted(keys, key=lambda key: (len(key.removesuffix("*")), "*" not in key)):
         source = find_pattern(key, patterns.values())
         if key in settings().limits:
             options = inherit(source, settings().limits[key])

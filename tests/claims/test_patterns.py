@@ -47,7 +47,7 @@ def claim_by_key():
 def test_an_exact_limit_overrides_patterns_and_the_longest_pattern_wins():
     Limit.objects.set("c:*", max_running=1, pattern=True)
     Limit.objects.set("c:big:*", max_running=2, pattern=True)
-    Limit.objects.set("c:big:7", max_starts=3, per=60)
+    Limit.objects.set("c:big:7", max_running=None, max_starts=3, per=60)
     enqueue("c:1", "c:2", "c:*", "c:big:1", "c:big:7", "c", "C:1")
     assert claim_by_key() == {"c:1": 1, "c:2": 1, "c:*": 1, "c:big:1": 2, "c:big:7": 3, "c": 4, "C:1": 4}
 

@@ -16,7 +16,7 @@
   };
   const seconds = findInterval(document);
 
-  /* The reason is "failed", "in-use", or null if the page is current. */
+  /* The reason is "no-answer", "in-use", or null if the page is current. */
   const showNotice = (reason) => {
     const notice = document.getElementById("durable-stale");
     notice.hidden = reason === null;
@@ -100,11 +100,11 @@
 
   const refresh = async () => {
     if (mustWait()) return showNotice("in-use");
-    const slow = setTimeout(showNotice, PATIENCE * 1000, "failed");
+    const slow = setTimeout(showNotice, PATIENCE * 1000, "no-answer");
     // Even a list is loaded first, because an error page would replace this script.
     const fresh = await load().catch(() => null);
     clearTimeout(slow);
-    if (fresh === null) return showNotice("failed");
+    if (fresh === null) return showNotice("no-answer");
     if (mustWait()) return showNotice("in-use");
     if (!updatesInPlace) {
       isReloading = true;

@@ -10,6 +10,7 @@ from django.core.checks.registry import registry
 from django.core.management import call_command
 from django.test import modify_settings
 
+from django_durable.core.adapters import adapters
 from django_durable.core.prefork import prefork_sources
 from django_durable.declarations.registry import workflows
 from django_durable.signals import code_loaded, process_started, process_stopping
@@ -24,7 +25,7 @@ def _installed(django_db_setup, django_db_blocker):
         mock.patch("django_durable.logs.connect"),
         modify_settings(INSTALLED_APPS={"append": project.ADAPTER}),
     ):
-        from django_durable.contrib.celery import checks, worker
+        from django_durable.contrib.celery import checks, privacy, worker
         from django_durable.contrib.celery.executing import pool, runs
         from django_durable.contrib.celery.sending import beat
 
@@ -34,6 +35,7 @@ def _installed(django_db_setup, django_db_blocker):
         yield
         with django_db_blocker.unblock():
             call_command("migrate", "durable_celery", "zero", verbosity=0)
+    adapters.remove(privacy.adapter)
     prefork_sources.remove(pool.read_prefork)
     process_started.disconnect(worker.start_process)
     process_stopping.disconnect(worker.stop_process)
