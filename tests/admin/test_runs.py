@@ -123,9 +123,9 @@ class TestRunList:
         for _ in range(5):
             QueueFactory()
         filters = {spec.title: spec for spec in admin_client.get(LIST).context["cl"].filter_specs}
-        shortened = ["queue (first 2)", "workflow (first 2)"]
-        assert set(filters) == {"time created", "time finished", "level", "interruption", *shortened}
-        assert [len(filters[title].lookup_choices) for title in shortened] == [2, 2]
+        shortened = [f"{title} (first 2)" for title in ("time created", "time finished", "queue", "workflow")]
+        assert set(filters) == {"level", "interruption", *shortened}
+        assert [len(filters[title].lookup_choices) for title in shortened] == [2] * 4
 
     @pytest.mark.parametrize(
         "lookup", ["input__contains=secret", "error__startswith=a", "output__regex=.", "id__gt=a"]
