@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from datetime import datetime
 from typing import Any
 
-from django.contrib import admin
+from django.contrib import admin, messages
 from django.db.models import QuerySet
 from django.http import HttpRequest
 from django.utils.formats import date_format
@@ -130,7 +130,10 @@ class ScheduleAdmin(EditableAdmin):
         return () if obj is None else [*FOUND, "redacted_arguments", "attributes", "run_options"]
 
     def save_model(self, request: HttpRequest, obj: Schedule, form: ScheduleForm, change: bool) -> None:
-        form.set()
+        had_key = "limit_key" in obj.options
+        if "limit_key" not in form.set().options and had_key:
+            text = _("The limit key belonged to the previous task, so its limit no longer applies.")
+            self.message_user(request, text, messages.WARNING)
 
     @admin.display(description=gettext_lazy("Arguments"))
     def redacted_arguments(self, row: Schedule) -> str:

@@ -9,6 +9,7 @@ from datetime import timedelta
 from secrets import token_hex
 from typing import Any
 
+from pydantic_ai._run_context import get_current_run_context
 from pydantic_ai.exceptions import UserError
 from pydantic_ai.external_events import ExternalEventError, ExternalEventWaiter
 from pydantic_core import to_jsonable_python
@@ -32,16 +33,22 @@ class MessageWaiter(ExternalEventWaiter):
     async def wait(
         self, name: str, *, ask: Callable[[str], Awaitable[Any]], timeout: timedelta | None
     ) -> Any:
+        title, run = f"{self.agent_name}__external_event.{name}", get_current_run_context()
+        turn = run and run.run_step
+
         async def hand_out() -> dict[str, Any]:
             topic = TOPIC + token_hex(8)
-            return {"topic": topic, "answer": await ask(f"{workflow_id()}/{topic}")}
+            return {"topic": topic, "turn": turn, "answer": await ask(f"{workflow_id()}/{topic}")}
 
-        title = f"{self.agent_name}__external_event.{name}"
-        request = await run_as_step(title, hand_out)
-        if request["answer"] is not None:
-            return request["answer"]
-        with key_calls(f"{title}.answer"):
-            message = await arecv(request["topic"], timeout=timeout)
+        # After a deploy has changed which tools ask, a record may belong to an earlier turn. Skip it.
+        while True:
+            request = await run_as_step(title, hand_out)
+            message = {"payload": request["answer"]}
+            if request["answer"] is None:
+                with key_calls(f"{title}.answer"):
+                    message = await arecv(request["topic"], timeout=timeout)
+            if request.get("turn", turn) == turn:
+                break
         if message is None:
             raise ExternalEventError(f"No answer arrived within {timeout}.")
         if "error" in message:

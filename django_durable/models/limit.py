@@ -23,6 +23,7 @@ from django_durable.core.validators import (
     check_delay,
     check_identifier,
     is_number,
+    list_placeholders,
     mark_alters_data,
     read_if_text,
 )
@@ -60,7 +61,6 @@ UNIX_TIME = 1_000_000_000  # A hold this long (31 years) is probably a Unix time
 # The holds with this prefix are pauses of workflows (see `pause`). No limit key can contain a tab.
 PAUSE_PREFIX = "pause\t"
 NUMBERS = ("max_running", "max_starts", "window")
-PLACEHOLDER = re.compile(r"\{[\w.]+\}")
 LATE_WAITER = timedelta(minutes=1)
 
 
@@ -73,7 +73,7 @@ def validate_key(value: str) -> None:
 
 def looks_like_pattern(key: str) -> bool:
     """Return whether a key seems to stand for many, like "customer:*" and "customer:{customer_id}"."""
-    return "*" in key or PLACEHOLDER.search(key) is not None
+    return "*" in key or re.search(r"\{[\w.]+\}", key) is not None
 
 
 def find_pattern(key: str, patterns: Iterable[Limit]) -> Limit | None:
@@ -496,7 +496,7 @@ class Limit(Declarable):
     def clean(self) -> None:
         if self.pattern and not (self.key.endswith("*") and self.key.count("*") == 1):
             raise ValidationError({"pattern": INVALID_PATTERN})
-        if self.pattern and PLACEHOLDER.search(self.key):
+        if self.pattern and any(map(str.isidentifier, list_placeholders(self.key))):
             raise ValidationError({"pattern": PATTERN_WITH_PLACEHOLDER})
         if all(number is None for number in self.as_limits):
             raise ValidationError({"max_running": "Set a concurrency limit, a rate limit, or both."})

@@ -22,6 +22,7 @@ class Consequence(StrEnum):
     DESCENDANT_NOT_RESUMED = "descendant_not_resumed"
     CLEANUP_DISCARDED = "cleanup_discarded"
     MESSAGE_REUSED = "message_reused"
+    CHILD_REUSED = "child_reused"
     UNDONE = "undone"
     HANDLER_STARTS = "handler_starts"
     FOLLOW_UP_STOPS = "follow_up_stops"
@@ -40,6 +41,7 @@ ORDINARY = frozenset(
         Consequence.DESCENDANT_RETRIED,
         Consequence.DESCENDANT_RESUMED,
         Consequence.MESSAGE_REUSED,
+        Consequence.CHILD_REUSED,
         Consequence.MAY_FINISH,
         Consequence.TASK_RESTARTS,
     }
@@ -76,10 +78,17 @@ TEXTS = {
         "number",
     ),
     Consequence.MESSAGE_REUSED: ngettext_lazy(
-        "%(count)s run had received messages in the steps that it repeats. A wait for the same topic reuses "
-        "the old message, instead of waiting for a new one.",
-        "%(count)s runs had received messages in the steps that they repeat. A wait for the same topic "
-        "reuses the old message, instead of waiting for a new one.",
+        "%(count)s run has already been sent messages for the steps that it repeats. A wait for the same "
+        "topic reuses the old message, instead of waiting for a new one.",
+        "%(count)s runs have already been sent messages for the steps that they repeat. A wait for the same "
+        "topic reuses the old message, instead of waiting for a new one.",
+        "number",
+    ),
+    Consequence.CHILD_REUSED: ngettext_lazy(
+        "%(count)s run gives a child its own id. Under the same id, that child is not started again, and its "
+        "old result is reused.",
+        "%(count)s runs give a child its own id. Under the same id, that child is not started again, and its "
+        "old result is reused.",
         "number",
     ),
     Consequence.UNDONE: ngettext_lazy(

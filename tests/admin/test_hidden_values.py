@@ -1,6 +1,7 @@
 """Redaction and `view_payload` hold after a signature has changed, and for keys made of arguments."""
 
 from io import StringIO
+from unittest import mock
 
 import pytest
 from django.contrib.auth.models import Permission, User
@@ -8,7 +9,8 @@ from django.core.management import call_command
 from django.test import Client
 from django.urls import reverse
 
-from django_durable import Status, continue_as_new, recv, schedules, send, step, workflow
+from django_durable import Status, continue_as_new, control, recv, schedules, send, step, workflow
+from django_durable.declarations.registry import steps
 from django_durable.models import Limit, Queue, Schedule, WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import drain
@@ -255,3 +257,57 @@ def test_a_waiting_run_offers_to_edit_only_a_limit_that_can_be_edited(admin_clie
     run = deploy(lambda: None, limit_key="customer:7").enqueue()
     text = admin_client.get(page(run)).text
     assert ("View limit" in text, "Edit limit" in text) == (is_declared, not is_declared)
+
+
+def test_the_key_of_a_run_stays_hidden_while_its_step_waits_for_a_retry(reader):
+    Limit.objects.set("u:*", pattern=True, rate_limit=1, rate_period=600)
+    fail = step(name="fail", max_attempts=3)(lambda: 1 / 0)
+    run = deploy(lambda password: fail(), limit_key="u:{password}").enqueue(SECRET)
+    drain()
+    pages = read_pages(reader, run)
+    assert ("waiting for the rate limit" in pages, SECRET in pages) == (True, False)
+
+
+def test_a_failure_handler_hides_the_partition_key_that_it_inherits(reader):
+    handler = workflow(name="handler")(lambda run: None)
+    run = deploy(lambda password: 1 / 0, partition_key="{password}", on_failure=handler).enqueue(SECRET)
+    drain()
+    follow_up = WorkflowStatus.objects.get(name="handler", partition_key=SECRET)
+    assert SECRET not in read_pages(reader, follow_up)
+    WorkflowStatus.objects.filter(pk=run.id).delete()
+    assert SECRET not in read_pages(reader, follow_up)
+
+
+def test_the_key_of_a_scheduled_task_stays_hidden_after_its_template_has_changed(reader, monkeypatch):
+    schedules.set("nightly", sign_in, args=["bob", SECRET], every=60)
+    run = schedules.run_now("nightly")
+    undeclare(sign_in.module_path)
+    monkeypatch.setitem(globals(), "sign_in", task(sign_in.func, schedulable=True, limit_key="v2:{user}"))
+    assert SECRET not in read_pages(reader, run)
+
+
+def test_the_key_of_a_waiting_step_stays_hidden_after_its_template_has_changed(reader):
+    call = step(name="call", limit_key="api:{password}")(lambda password: None)
+    Limit.objects.hold(f"api:{SECRET}", 3600)
+    run = deploy(lambda password: call(password)).enqueue(SECRET)
+    drain()
+    with mock.patch.dict(steps, clear=True):
+        assert SECRET not in read_pages(reader, run)
+
+
+def test_a_held_key_stays_hidden_after_its_runs_are_gone(reader):
+    deploy(lambda password: None, limit_key="u:{password}")
+    Limit.objects.hold(f"u:{SECRET}", 3600)
+    assert SECRET not in read_pages(reader)
+
+
+def test_a_key_that_holds_a_whole_dictionary_is_hidden(reader):
+    run = deploy(lambda account: None, limit_key="u:{account}").enqueue({"password": SECRET})
+    assert SECRET not in read_pages(reader, run)
+
+
+def test_the_reason_of_an_ordered_run_hides_its_key(redacting):
+    login = deploy(lambda password: recv(), limit_key="u:{password}", ordered=True)
+    _first, second = login.enqueue(SECRET), login.enqueue(SECRET)
+    drain()
+    assert control.why_waiting(second.id)[-1].limit_key == "u:•••"

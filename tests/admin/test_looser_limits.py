@@ -8,6 +8,7 @@ from django.utils.module_loading import import_string
 from django_durable import schedules, workflow
 from django_durable.exceptions import InvalidLimit, InvalidOption
 from django_durable.models import Limit, Schedule, WorkflowStatus
+from django_durable.tasks import task
 from django_durable.testing import drain
 from tests.admin.rendered_forms import RenderedForm, list_messages
 from tests.support.commands import durable_limits
@@ -22,6 +23,10 @@ MINUTE = timedelta(minutes=1)
 @pytest.fixture(autouse=True)
 def _pattern():
     Limit.objects.set("acct:*", pattern=True, concurrency=3, rate_limit=2, rate_period=60)
+
+
+def bill(account_id):
+    pass
 
 
 def read(key):
@@ -85,11 +90,12 @@ def test_a_pattern_cannot_be_unticked_but_an_exact_key_with_a_star_can_be_edited
     assert RenderedForm(admin_client, f"{LIMITS}b*/change/").save(max_running=2) == {}
 
 
-def test_a_pattern_with_a_placeholder_is_refused(admin_client):
-    errors = RenderedForm(admin_client, f"{LIMITS}add/").save(key="t:{id}*", pattern="on", max_running=1)
+@pytest.mark.parametrize("key", ["t:{id}*", "user:{user[id]}*", "t:{id:05}*"])
+def test_a_pattern_with_a_placeholder_is_refused(admin_client, key):
+    errors = RenderedForm(admin_client, f"{LIMITS}add/").save(key=key, pattern="on", max_running=1)
     assert "matches no key" in errors["pattern"][0]
     with pytest.raises(InvalidLimit, match="matches no key"):
-        Limit.objects.set("t:{id}*", pattern=True, concurrency=1)
+        Limit.objects.set(key, pattern=True, concurrency=1)
 
 
 def test_a_form_whose_row_has_been_declared_meanwhile_says_so(admin_client, settings):
@@ -120,3 +126,15 @@ def test_a_schedules_key_follows_its_arguments_after_a_change_to_a_workflow(admi
     with pytest.raises(InvalidOption, match="'account_id', which is not an argument of other"):
         schedules.set("nightly", "other")
     assert Schedule.objects.get().workflow == "tag"
+
+
+def test_the_admin_says_that_a_schedule_loses_the_key_of_its_previous_task(
+    admin_client, settings, monkeypatch
+):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    monkeypatch.setitem(globals(), "bill", task(bill, limit_key="u:{account_id}", schedulable=True))
+    workflow(name="tag", schedulable=True)(lambda account_id: None)
+    schedules.set("nightly", bill, every=60, args=[7])
+    form = RenderedForm(admin_client, "/admin/durable/schedule/nightly/change/")
+    assert form.save(workflow="tag") == {}
+    assert "its limit no longer applies" in list_messages(form.response)[0][1]

@@ -17,6 +17,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
 from tests.admin.forms import Page, open_form, told
 from tests.admin.runs import altered, call_step, claim, run_in
+from tests.support.declarations import undeclare
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
@@ -183,3 +184,44 @@ def test_run_again_names_a_value_that_cannot_be_read(admin_client, old, new, err
     (shown,) = response.context["form"].errors["arguments"]
     assert (error in shown, "stored payload" in shown) == (True, False), shown
     assert WorkflowStatus.objects.count() == 1
+
+
+def test_a_rewind_says_that_it_reuses_a_message_that_was_never_received(admin_client):
+    run = workflow(name="test.refund")(lambda: [call_step("ask"), recv("decision")]).enqueue()
+    drain()
+    send(run, "yes", "decision")
+    run.cancel()
+    assert REUSED in admin_client.get(f"{RUNS}{run.id}/do/rewind/").text
+    assert REUSED in dry_run("rewind", run.id, "--to-step=1")
+    assert REUSED not in admin_client.get(f"{RUNS}{run.id}/do/fork/").text
+
+
+@pytest.mark.parametrize("verb", ["fork", "rewind"])
+@pytest.mark.parametrize(("options", "is_reused"), [({"id": "approve-7"}, True), ({}, False)])
+def test_the_question_says_if_a_child_keeps_its_result(admin_client, verb, options, is_reused):
+    ask = workflow(name="test.ask")(lambda: "yes")
+    run = workflow(name="test.refund")(lambda: ask.using(**options).enqueue().result()).enqueue()
+    drain()
+    assert ("its old result is reused" in admin_client.get(f"{RUNS}{run.id}/do/{verb}/").text) is is_reused
+    getattr(run, verb)(**{"from_step" if verb == "fork" else "to_step": 1})
+    drain()
+    assert WorkflowStatus.objects.filter(name="test.ask").count() == (1 if is_reused else 2)
+
+
+def test_an_old_question_does_not_accept_the_arguments_of_another_step(admin_client):
+    greet, charge = step(name="greet")(lambda text: None), step(name="charge")(lambda amount: None)
+    run = workflow(name="test.sale")(lambda: (greet("Helo"), charge(10), recv())).enqueue()
+    drain()
+    undeclare("test.sale")
+    workflow(name="test.sale")(lambda: (greet("Hello"), charge(9999), recv()))
+    send(run, 1)
+    drain()
+    question = Page(admin_client.get(f"{RUNS}{run.id}/do/accept/")).find("Accept")
+    control.accept_arguments(run.id)
+    drain()
+    again = question.submit(admin_client)
+    drain()
+    assert (run.status, "charge" in again.text) == (Status.DELAYED, True)
+    Page(again).find("Accept").submit(admin_client)
+    drain()
+    assert run.status == Status.SUCCESS

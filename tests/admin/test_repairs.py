@@ -1,6 +1,7 @@
 """A stopped run shows its line and its repair, and a worker finishes it once that advice is followed."""
 
 import itertools
+import json
 import uuid
 from html import unescape
 from io import StringIO
@@ -9,10 +10,22 @@ import pytest
 from django.core.management import call_command
 from django.db import connection
 
-from django_durable import Status, control, deprecate_patch, patch, recv, send, step, uuid4
+from django_durable import (
+    Status,
+    control,
+    deprecate_patch,
+    patch,
+    recv,
+    send,
+    step,
+    uuid4,
+    wait_first,
+    workflow,
+)
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
 from tests.admin.runs import PARKED, run_in
+from tests.support.declarations import undeclare
 from tests.support.lenient_runs import begin_in_0_12
 from tests.support.run_page import page, shown
 from tests.support.stopped_runs import deploy, release
@@ -216,3 +229,15 @@ def test_a_failed_undo_is_retried_from_the_page_of_its_run(admin_client):
     work()
     assert "was undone by refund" in shown(admin_client, run)["follow_ups"][0]["undos"][0]
     assert Ledger.objects.filter(step="refunded").count() == 1
+
+
+def test_a_changed_wait_first_names_its_line():
+    child = workflow(name="test.child")(lambda: 1)
+    first, second = child.enqueue(), child.enqueue()
+    run = workflow(name="test.race")(lambda: (wait_first(first), recv())).enqueue()
+    drain()
+    undeclare("test.race")
+    workflow(name="test.race")(lambda: (wait_first(second), recv()))
+    send(run, 1)
+    drain()
+    assert "test_repairs.py:" in json.loads(run.record.error)["message"]

@@ -245,3 +245,15 @@ def test_each_round_of_continue_as_new_takes_only_its_own_external_answer(extern
         for token in external.tokens:
             answer(token, APPROVED)
         drain()
+
+
+def test_an_external_answer_does_not_count_for_a_later_turn_after_a_deploy(external):
+    external.turns = [[("tip", 1)], [("pay", 9999)]]
+    run = external.start()
+    answer(external.tokens[0], APPROVED)
+    drain()
+    external.deploy(HandleDeferredToolCalls(external.hand_on), guarded=["pay"])
+    run.cancel()
+    run.resume()
+    drain()
+    assert 9999 not in external.paid

@@ -23,7 +23,7 @@ from django_durable.models.limit import KeyLimit, RateWaiter, count_usage, read_
 from django_durable.planner.limits import ScopeLimits, ScopeUsage, get_queue_of_bucket
 from django_durable.planner.ordering import StoppedBy
 from django_durable.runs.reasons.causes import Cause, Reason, format_rate, format_time
-from django_durable.runs.shown_keys import show_key, show_step_key
+from django_durable.runs.shown_keys import show_key, show_limit_key
 
 MAX_HOLDERS = 5  # the maximum number of runs that a reason lists as holding a limit
 # If more runs than this hold a limit, don't check whether they block each other.
@@ -196,7 +196,7 @@ def explain_waiting_steps(workflows: Mapping[str, str], using: str) -> dict[str,
     found: dict[str, list[Reason]] = {}
     for waiter in first:
         limit, due = limits[waiter.key], aware(waiter.due_at)
-        key = show_step_key(limit.key, workflows[str(waiter.workflow_id)])
+        key = show_limit_key(limit.key, using, workflows[str(waiter.workflow_id)])
         if limit.held_until is not None:
             hold = explain_hold(key, limit.held_until)
             text = _("Step %(step)s is waiting.") % {"step": waiter.step}
