@@ -185,7 +185,8 @@ class EditableAdmin(DurableAdmin):
 
     def _refuse(self, request: HttpRequest, row: Any, reason: str) -> HttpResponse:
         """Answer a form whose row has been declared since its page was opened."""
-        self.message_user(request, f"{_('Nothing was changed.')} {reason}", messages.ERROR)
+        text = _("Nothing was changed.")
+        self.message_user(request, f"{text} {reason}", messages.ERROR)
         return redirect(self.links.to(str(self.opts.model_name), row.pk))
 
     def save_form(self, request: HttpRequest, form: EditForm, change: bool) -> Any:

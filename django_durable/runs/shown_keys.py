@@ -46,9 +46,11 @@ def show_limit_key(key: str, using: str, workflow: str = "") -> str:
     runs = WorkflowStatus.objects.using(using).filter(limit_key=key).only("name", "headers")
     if run := runs.order_by("-created_at", "-id").first():
         return _mask(key, _list_templates(run, "limit_key"), run.name)
-    templates = [step.limit_key for step in [*steps.values()]]
+    templates: list[object] = [step.limit_key for step in [*steps.values()]]
     templates += [each.get_template("limit_key") for each in workflows]
-    is_known = key in templates or any(_match(key, template) for template in templates)
+    if key in templates:  # The code spells it out.
+        return key
+    is_known = any(_match(key, template) for template in templates)
     if not is_known and RateWaiter.objects.using(using).filter(key=key).exists():
         # A deploy has changed the template of the step that waits for it.
         return key if Limit.objects.using(using).filter(pk=key).exists() else HIDDEN

@@ -311,3 +311,10 @@ def test_the_reason_of_an_ordered_run_hides_its_key(redacting):
     _first, second = login.enqueue(SECRET), login.enqueue(SECRET)
     drain()
     assert control.why_waiting(second.id)[-1].limit_key == "u:•••"
+
+
+def test_a_key_that_a_step_spells_out_is_shown_although_it_fits_a_template(reader):
+    step(name="charge", limit_key="stripe")(lambda: None)
+    deploy(lambda password: None, limit_key="{password}")
+    Limit.objects.hold("stripe", 3600)
+    assert "<strong>stripe</strong>" in read_pages(reader)

@@ -189,7 +189,7 @@ def tab_to(page, locator):
     """Press Tab until the focus is on an element."""
     page.wait_for_load_state()
     target = locator.first.element_handle()
-    for _ in range(200):
+    for _ in range(1000):  # The sidebar lists the workflows of all the tests.
         page.keyboard.press("Tab")
         if is_focused(target):
             return

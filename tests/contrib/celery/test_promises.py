@@ -7,6 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from django_durable.models.sync import check_limits
 from tests.contrib.celery.project import app
 from tests.system.options_under_operations.kinds import Kind
 from tests.system.options_under_operations.table import check_cell, check_probe, judge, list_cells, list_rows  # noqa: F401
@@ -30,7 +31,6 @@ class CeleryTask(Kind):
     }
 
     def declare(self, case, function, options):
-        from django_durable.contrib.celery.executing import limits
 
         given = self.translate(case, options)
         app.conf.result_expires = given.pop("result_expires", None)
@@ -38,7 +38,7 @@ class CeleryTask(Kind):
             given |= {"max_retries": given["max_retries"] - 1, "autoretry_for": [Exception]}
         given["acks_late"] = True  # Like the other kinds, it survives a crash unless it has at_most_once.
         task = app.task(name=case.name, default_retry_delay=1, shared=False, lazy=False, **given)(function)
-        limits.write_rate_limits()
+        check_limits("default")  # as a starting worker does
         return task
 
     def declare_handler(self, case):
