@@ -53,7 +53,9 @@ def run(given: argparse.Namespace) -> None:
     from tests.benchmarks import server, shapes
 
     if given.benchmark == "shapes":
-        shapes.run(given.only, against=given.against, scale=given.scale, rounds=given.rounds, path=given.json)
+        shapes.run(given.only, against=given.against, scale=given.scale, rounds=given.rounds).write(
+            given.json
+        )
         return
     os.environ["DJANGO_SETTINGS_MODULE"] = "tests.settings"
     if given.benchmark == "servers":
@@ -71,7 +73,7 @@ def run(given: argparse.Namespace) -> None:
     if given.scripted:
         sizes["scripted"] = True
     if given.benchmark == "ordinary":
-        sizes = {"rounds": given.rounds, "scale": given.scale, "one_core": given.one_core}
+        sizes = {name: getattr(given, name) for name in ("rounds", "scale", "one_core", "against")}
     if given.benchmark == "breadth":
         sizes = {"rounds": given.rounds, "scale": given.scale, "against": given.against}
     if given.benchmark == "celery":
@@ -99,7 +101,7 @@ def arguments() -> argparse.Namespace:
         action="append",
         default=[],
         metavar="BASELINE",
-        help="breadth, celery and shapes only: compare with a commit; shapes also with dbos and pgqueuer",
+        help="breadth, celery, ordinary and shapes only: a commit; for shapes also dbos or pgqueuer",
     )
     parser.add_argument(
         "--scale",
@@ -128,8 +130,12 @@ def arguments() -> argparse.Namespace:
     given = parser.parse_intermixed_args()
     if given.scale <= 0 or given.rounds < 1:
         parser.error("--scale and --rounds must be positive")
-    if given.benchmark != "shapes" and len(given.against) > (given.benchmark in ("breadth", "celery")):
-        parser.error("only breadth, celery and shapes take --against, and only shapes more than once")
+    if given.benchmark != "shapes" and len(given.against) > (
+        given.benchmark in ("breadth", "celery", "ordinary")
+    ):
+        parser.error(
+            "only breadth, celery, ordinary and shapes take --against, and only shapes more than once"
+        )
     if not 0 <= given.round_trip <= 1000:
         parser.error("--round-trip must be between 0 and 1000 milliseconds")
     if given.round_trip and given.benchmark not in ACCEPT_ROUND_TRIP:

@@ -1,8 +1,7 @@
 """The same Celery tasks on `celery worker` with Redis and on `run_queues`. It needs Linux and redis-server.
 
-For each load, both sides get a new database and a new worker. After a warm-up, they take turns for three
-rounds. Rates are medians. Memory and connections are the most that the worker used in those rounds.
-With `--against COMMIT`, the other side is the adapter of that commit.
+For each load, both sides get a new database and a new worker. After a warm-up, they take turns; see
+`comparison`. With `--against COMMIT`, the other side is the adapter of that commit.
 """
 
 import json
@@ -15,36 +14,31 @@ import sys
 import tempfile
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
+from functools import partial
 from pathlib import Path
-from statistics import median
 
 from django.db import connection
 
+from tests.benchmarks.comparison import Result, alternate, compare
 from tests.benchmarks.distance import delayed_port
 from tests.benchmarks.report import Report
 from tests.benchmarks.shapes import ROOT, get_baseline
 
-LOADS = {
-    "query": "tasks/s",  # one ORM query
-    "threads": "tasks/s",  # the same, in the pool of threads
-    "native": "tasks/s",  # the same, but on our side as a Django task on a worker with its default options
-    "native-2": "tasks/s",  # that worker with two processes
-    "limit": "tasks/s",  # one query, with a time limit for all tasks
-    "mail": "tasks/s",  # a query, a template and a mail, with that limit
-    "cpu": "tasks/s",  # about 10 ms of Python
-    "results": "tasks/s",  # a query, and a stored result
-    "chain": "tasks/s",  # chains of five
-    "chord": "tasks/s",  # chords of twenty members and a body
-    "delay": "calls/s",  # delay() from one thread
-    "get": "calls/s",  # delay().get() on an idle worker
-}
-MEASURES = (
-    ("memory", "MB of PSS", max),
-    ("connections", "", max),
-    ("worker CPU", "µs per task", median),
-    ("database CPU", "µs per task", median),
-    ("commits", "per task", median),  # of transactions that have written
+LOADS = (
+    "query",  # one ORM query
+    "threads",  # the same, in the pool of threads
+    "native",  # the same, but on our side as a Django task on a worker with its default options
+    "native-2",  # that worker with two processes
+    "limit",  # one query, with a time limit for all tasks
+    "mail",  # a query, a template and a mail, with that limit
+    "cpu",  # about 10 ms of Python
+    "results",  # a query, and a stored result
+    "chain",  # chains of five
+    "chord",  # chords of twenty members and a body
+    "delay",  # delay() from one thread
+    "get",  # delay().get() on an idle worker
 )
+ROUND = 2.0  # seconds, including those in which its tasks are sent
 COUNT_CONNECTIONS = """
 SELECT count(*) FROM pg_stat_activity
 WHERE datname = %s AND backend_type = 'client backend' AND application_name <> 'client'
@@ -57,15 +51,12 @@ def run(quick: bool, only: Sequence[str], round_trip: float, rounds: int, agains
     report = Report("celery")
     (other,) = against or ["celery"]
     for load in only or LOADS:
-        sides = _compare(load, other, 1 if quick else rounds, 0.3 if quick else 3, round_trip)
-        for measure, unit, summarize in ("rate", LOADS[load], median), *MEASURES:
-            ours, theirs = (summarize(each[measure] for each in side.rounds) for side in sides)
-            ratio = round(ours / theirs, 2) if theirs else ""
-            report.add(measure, ours, unit, load=load, ratio=ratio, **{other: round(theirs, 2)})
+        results = _measure(load, other, 1 if quick else rounds, 0.3 if quick else ROUND, round_trip)
+        compare(report, *results, load=load, against=other)
     return report
 
 
-def _compare(load: str, other: str, rounds: int, seconds: float, round_trip: float) -> list[Side]:
+def _measure(load: str, other: str, rounds: int, seconds: float, round_trip: float) -> list[list[Result]]:
     with ExitStack() as stack:
         sides = [Side(stack, load, "adapter")]
         if other == "celery":
@@ -77,14 +68,12 @@ def _compare(load: str, other: str, rounds: int, seconds: float, round_trip: flo
             folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
             get_baseline(other, folder)
             sides.append(Side(stack, load, "baseline", source=folder))
-        for side in sides:
-            side.run_round(seconds)  # the warm-up
-        for number in range(rounds):
-            for side in reversed(sides) if number % 2 else sides:
-                side.rounds.append(side.run_round(seconds))
+        run_round = partial(Side.run_round, seconds=seconds)
+        alternate(sides, 1, run_round)  # the warm-up
+        results = alternate(sides, rounds, run_round)
         for side in sides:
             side.finish()
-    return sides
+    return list(results.values())
 
 
 class Side:
@@ -92,7 +81,6 @@ class Side:
 
     def __init__(self, stack: ExitStack, load: str, label: str, redis: str = "", source: Path = ROOT) -> None:
         self.name = f"{load}_on_{label}".replace("-", "_")
-        self.rounds: list[dict[str, float]] = []
         self.cursor = stack.enter_context(connection.cursor())
         template = connection.settings_dict["NAME"] if source == ROOT else "template1"
         self.cursor.execute(f"CREATE DATABASE {self.name} TEMPLATE {template}")
@@ -116,7 +104,7 @@ class Side:
             )
         )
 
-    def run_round(self, seconds: float) -> dict[str, float]:
+    def run_round(self, seconds: float) -> Result:
         """Have the client run a round, and count the worker's connections ten times a second meanwhile."""
         print(seconds, file=self.client.stdin, flush=True)
         connections, has_answered = 0, False

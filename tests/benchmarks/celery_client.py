@@ -21,6 +21,7 @@ from django.utils.module_loading import import_string
 
 from tests.benchmarks import celery_project as project
 from tests.benchmarks.celery_project import IS_NATIVE, LINE_LENGTH, LOAD, LOG
+from tests.benchmarks.comparison import RATE, divide, read_cpu
 from tests.benchmarks.crew import log_file
 
 PROCESSES = 2 if LOAD == "native-2" else 1  # of a worker for native tasks, with ten slots each by default
@@ -29,11 +30,7 @@ PATIENCE = 90  # seconds
 WARM_UP_TASKS = 50
 TASK = {"mail": project.mail, "cpu": project.cpu}.get(LOAD, project.query)
 TASKS_PER_CALL = {"chain": 5, "chord": 21}.get(LOAD, 1)
-SESSIONS = """
-SELECT array_agg(pid), pg_snapshot_xmax(pg_current_snapshot())::text::bigint
-FROM pg_stat_activity
-WHERE datname = current_database() AND backend_type = 'client backend' AND application_name <> 'client'
-"""
+COUNT_COMMITS = "SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint"  # of those that have written
 
 
 @contextmanager
@@ -97,20 +94,9 @@ def measure_megabytes(worker):
 
 
 def read_counters(worker):
-    """Return the CPU time of the worker and of its database sessions in µs, and the server's commits."""
     with connection.cursor() as cursor:
-        cursor.execute(SESSIONS)
-        sessions, commits = cursor.fetchone()
-    processes = [each.pid for each in (worker, *worker.children(recursive=True))]
-    return {"worker CPU": read_cpu(processes), "database CPU": read_cpu(sessions or ()), "commits": commits}
-
-
-def read_cpu(pids):
-    total = 0
-    for pid in pids:
-        with suppress(psutil.NoSuchProcess):
-            total += sum(psutil.Process(pid).cpu_times()[:2])
-    return total * 1e6
+        cursor.execute(COUNT_COMMITS)
+        return read_cpu(worker) | {"commits": cursor.fetchone()[0]}
 
 
 def send(first):
@@ -168,11 +154,11 @@ def main():
             count = max(round(wanted / TASKS_PER_CALL), 2) * TASKS_PER_CALL
             began = time.monotonic()
             duration, before = time_round(worker, range(sent, sent + count, TASKS_PER_CALL))
-            costs = {name: (value - before[name]) / count for name, value in read_counters(worker).items()}
+            costs = divide(before, read_counters(worker), count)
             sent, pace = sent + count, count / (time.monotonic() - began)
             with blocked(worker):
                 memory = measure_megabytes(worker)
-            print(json.dumps({"rate": count / duration, "memory": memory, **costs}), flush=True)
+            print(json.dumps({RATE: count / duration, **costs, "memory, MB of PSS": memory}), flush=True)
     check_log(sent)
 
 

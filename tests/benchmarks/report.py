@@ -1,12 +1,13 @@
 """Formats benchmark results as a Markdown table or as JSON."""
 
 import json
+import os
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from django.db import connection
+import psycopg
 
 from tests.benchmarks.server import machine
 
@@ -18,7 +19,9 @@ class Report:
     started_on: str = field(default_factory=machine)
 
     def add(self, measure: str, value: float, unit: str, **parameters: Any) -> None:
-        row = {**parameters, "measure": measure, "value": round(value, 3), "unit": unit}
+        self.add_row({**parameters, "measure": measure, "value": round(value, 3), "unit": unit})
+
+    def add_row(self, row: dict[str, Any]) -> None:
         self.rows.append(row)
         print("  ", *(f"{name}={found}" for name, found in row.items()), flush=True)
 
@@ -39,9 +42,8 @@ class Report:
 
 
 def postgres_version() -> str:
-    with connection.cursor() as cursor:
-        cursor.execute("SHOW server_version")
-        return str(cursor.fetchone()[0])
+    with psycopg.connect(os.environ["DATABASE_URL"]) as connection:
+        return connection.info.parameter_status("server_version")
 
 
 def markdown(rows: Sequence[dict[str, Any]]) -> str:

@@ -28,7 +28,7 @@ def _vary_threads(name: str, side: Side, option: str, at_most: int = 10) -> dict
         f"{name}-{count}": side._replace(
             worker=f"{side.worker} {option} {count}", threads=min(count, at_most)
         )
-        for count in (1, 4, 10)
+        for count in (10, 4, 1)
     }
 
 

@@ -1,8 +1,7 @@
 """Typical loads on a worker with its default options, compared with earlier commits, DBOS and pgqueuer.
 
-Each measurement gets a new process (`side`) and a new copy of an empty database, all on one server. A round
-measures this checkout and each baseline, and the next round does so in reverse order. So a machine whose
-speed drifts affects all of them alike.
+Each measurement gets a new process (`side`) and a new copy of an empty database, all on one server. This
+checkout and the baselines take turns; see `comparison`.
 """
 
 import io
@@ -13,16 +12,18 @@ import sys
 import tempfile
 import zipfile
 from collections.abc import Sequence
+from functools import partial
 from importlib.util import find_spec
 from pathlib import Path
-from statistics import median
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from tests.benchmarks import server
+from tests.benchmarks.comparison import Result, alternate, compare
 from tests.benchmarks.crew import ROOT, log_file
+from tests.benchmarks.report import Report
 from tests.benchmarks.shapes.measures import execute
 
-# The size of each load for each product that has it. A measurement should last a few seconds.
+# The size of each load for each product that has it. A measurement should last a second or two.
 LOADS = {
     "child": {"durable": 300, "dbos": 300},
     "ping-pong": {"durable": 200, "dbos": 200},
@@ -53,18 +54,7 @@ LOADS = {
     "trickle": {"durable": 10},  # seconds for each rate
 }
 PEERS = ("dbos", "pgqueuer")
-LABELS = {
-    "per_s": "per second",
-    "cpu_us": "CPU, µs each",
-    "p50_ms": "median, ms",
-    "p95_ms": "95th percentile, ms",
-    "idle_per_s": "idle statements per second",
-    "statements_at_1": "statements per enqueue, 1 a second",
-    "statements_at_5": "statements per enqueue, 5 a second",
-}
 TIMEOUT = 300  # seconds for one measurement
-
-Rounds = list[dict[str, float]]
 
 
 class Side(NamedTuple):
@@ -88,42 +78,31 @@ class Side(NamedTuple):
         execute(f"CREATE DATABASE {self.template}")
         self.call(self.template, "install")
 
-    def measure(self, load: str, scale: float) -> dict[str, float]:
+    def measure(self, load: str, scale: float) -> Result:
         execute("DROP DATABASE IF EXISTS side WITH (FORCE)")
         execute(f"CREATE DATABASE side TEMPLATE {self.template}")
         size = max(2, round(LOADS[load][self.product] * scale))
         return json.loads(self.call("side", load, size).splitlines()[-1])
 
 
-def run(loads: Sequence[str], *, against: Sequence[str], scale: float, rounds: int, path: str | None) -> None:
-    """Print a Markdown table, adding to it and to the JSON file at `path` after each load."""
+def run(loads: Sequence[str], *, against: Sequence[str], scale: float, rounds: int) -> Report:
     if unknown := [load for load in loads if load not in LOADS]:
         sys.exit(f"Unknown load {unknown[0]!r}. Choose from: {', '.join(LOADS)}.")
     loads = loads or list(LOADS)
+    report = Report("shapes")
     with tempfile.TemporaryDirectory(prefix="shapes-") as folder:
-        sides = [Side("this checkout", "durable", ROOT, "empty")]
-        sides += [get_baseline(name, Path(folder, f"empty_{n}")) for n, name in enumerate(against)]
-        sides = [side for side in sides if any(side.product in LOADS[load] for load in loads)]
-        report: dict[str, Any] = {"benchmark": "shapes", "machine": server.machine(), "rows": []}
-        report["postgres"] = execute("SHOW server_version")
-        for side in sides:
+        checkout = Side("this checkout", "durable", ROOT, "empty")
+        baselines = [get_baseline(name, Path(folder, f"empty_{n}")) for n, name in enumerate(against)]
+        for side in checkout, *baselines:
             side.install()
-        print(f"shapes: {report['machine']}; PostgreSQL {report['postgres']}; {rounds=}, {scale=}\n")
-        print_row("load", "measure", *(side.name for side in sides))
-        print_row("---", "---", *["-:"] * len(sides))
         for load in loads:
-            results: dict[str, Rounds] = {side.name: [] for side in sides}
-            for number in range(rounds):
-                for side in reversed(sides) if number % 2 else sides:
-                    if side.product in LOADS[load]:
-                        results[side.name].append(side.measure(load, scale))
-            report["rows"] += summarize(load, results)
-            if path:
-                Path(path).write_text(json.dumps(report, indent=1) + "\n")
-    if against:
-        print(
-            "\nIn parentheses: how many times better this checkout is, as the median of the rounds' ratios."
-        )
+            others = [side for side in baselines if side.product in LOADS[load]]
+            results = alternate([checkout, *others], rounds, partial(Side.measure, load=load, scale=scale))
+            for other in others:
+                compare(report, results[checkout], results[other], load=load, against=other.name)
+            if not others:
+                compare(report, results[checkout], None, load=load)
+    return report
 
 
 def get_baseline(name: str, folder: Path) -> Side:
@@ -140,34 +119,3 @@ def get_baseline(name: str, folder: Path) -> Side:
     with zipfile.ZipFile(io.BytesIO(git.stdout)) as archive:
         archive.extractall(folder)
     return Side(name, "durable", folder, folder.name)
-
-
-def summarize(load: str, results: dict[str, Rounds]) -> list[dict[str, Any]]:
-    """Print a table row for each measure of a load, and return the rows for the JSON file."""
-    rows = []
-    ours = next(iter(results.values()))
-    for measure in ours[0]:
-        cells = []
-        for name, rounds in results.items():
-            values = [result[measure] for result in rounds]
-            if not values:
-                cells.append("")
-                continue
-            row = {"load": load, "measure": measure, "of": name, "value": median(values), "rounds": values}
-            cell = format_number(row["value"])
-            pairs = [(our[measure], their) for our, their in zip(ours, values, strict=True)]
-            if rounds is not ours and all(a > 0 and b > 0 for a, b in pairs):
-                row["ratio"] = median(a / b if measure == "per_s" else b / a for a, b in pairs)
-                cell += f" ({row['ratio']:.2f} ×)"  # noqa: RUF001
-            rows.append(row)
-            cells.append(cell)
-        print_row(f"`{load}`", LABELS[measure], *cells)
-    return rows
-
-
-def format_number(value: float) -> str:
-    return f"{value:,.0f}" if value >= 20 else f"{value:.1f}"
-
-
-def print_row(*cells: str) -> None:
-    print(f"| {' | '.join(cells)} |", flush=True)

@@ -3,23 +3,26 @@
 import multiprocessing
 import os
 import random
+import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from statistics import median, quantiles
 from typing import Any
 
+import psutil
 import psycopg
 
+from tests.benchmarks.comparison import RATE, Result, divide, read_cpu
 from tests.benchmarks.crew import rest
 
 STEPS = 5
 BATCH = 1_000  # jobs in one transaction of a bulk enqueue
 
-Result = dict[str, float]
 forking = multiprocessing.get_context("fork")
 delays = forking.SimpleQueue()
-_start: list[tuple[float, float]] = []
+starts: list[tuple[float, Result]] = []
+_starting = threading.Lock()
 
 
 def execute(statement: str) -> Any:
@@ -36,15 +39,17 @@ def settle_database() -> None:
 
 def start_clock() -> None:
     """Start measuring, unless that has begun. Jobs call this, so a worker's start-up is not measured."""
-    if not _start:
-        _start.append((time.time(), time.process_time()))
+    with _starting:
+        if not starts:
+            cpu = read_cpu(psutil.Process())
+            starts.append((time.time(), cpu))
 
 
 def stop_clock(count: int, ended_at: float | None = None) -> Result:
-    """Return the rate since start_clock(), and the CPU time of this process for each of `count` items."""
-    started_at, cpu = _start[0]
+    """Return the rate since start_clock(), and the CPU times for each of `count` items."""
+    started_at, cpu = starts[0]
     seconds = (time.time() if ended_at is None else ended_at) - started_at
-    return {"per_s": count / seconds, "cpu_us": (time.process_time() - cpu) / count * 1e6}
+    return {RATE: count / seconds, **divide(cpu, read_cpu(psutil.Process()), count)}
 
 
 @contextmanager
@@ -68,8 +73,8 @@ def report_delay(since: float) -> None:
 
 def summarize_delays(seconds: Sequence[float]) -> Result:
     return {
-        "p50_ms": median(seconds) * 1000,
-        "p95_ms": quantiles(seconds, n=20, method="inclusive")[-1] * 1000,
+        "median, ms": median(seconds) * 1000,
+        "95th percentile, ms": quantiles(seconds, n=20, method="inclusive")[-1] * 1000,
     }
 
 

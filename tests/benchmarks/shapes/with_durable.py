@@ -22,7 +22,7 @@ from django_durable.signals import transition
 from example_project.database import database
 from tests.benchmarks.crew import rest
 from tests.benchmarks.shapes import measures
-from tests.benchmarks.shapes.measures import BATCH, STEPS, Result, execute, start_clock, stop_clock
+from tests.benchmarks.shapes.measures import BATCH, STEPS, Result, execute, stop_clock
 from tests.support.waiting import until
 
 settings.configure(
@@ -37,6 +37,12 @@ from django_durable.models import Executor, Limit, Queue, WorkflowStatus  # noqa
 Group = apps.get_model("auth.Group")
 FLEET = 16
 LOGGED_STATEMENT = re.compile(rb"LOG:  (?:statement|execute [^:]*):")
+
+
+def start_clock() -> None:
+    if not measures.starts:
+        with unsealed():
+            measures.start_clock()
 
 
 @step
@@ -276,7 +282,7 @@ def log_statements(workers: int) -> Iterator[Callable[[float, int], int]]:
 def idle(seconds: int) -> Result:
     with log_statements(1) as count_statements:
         rest(seconds / 2)  # A new worker polls more often.
-        return {"idle_per_s": count_statements(seconds, 0) / seconds}
+        return {"idle statements per second": count_statements(seconds, 0) / seconds}
 
 
 def trickle(seconds: int) -> Result:
@@ -284,10 +290,12 @@ def trickle(seconds: int) -> Result:
     with log_statements(FLEET) as count_statements:
         rest(seconds)  # New workers poll more often.
         baseline = count_statements(seconds, 0)
-        result = {"idle_per_s": baseline / seconds}
+        result = {"idle statements per second": baseline / seconds}
         for rate in (1, 5):
             enqueues = rate * seconds
-            result[f"statements_at_{rate}"] = (count_statements(seconds, enqueues) - baseline) / enqueues
+            result[f"statements per enqueue, {rate} a second"] = (
+                count_statements(seconds, enqueues) - baseline
+            ) / enqueues
         return result
 
 

@@ -1,9 +1,8 @@
-"""Creates the tables and the orders, enqueues a job for each order, and prints the enqueues per second."""
-
-import time
+"""Creates the tables and the orders, and enqueues a job for each order."""
 
 from django.conf import settings
 from django.core.management import BaseCommand, CommandParser, call_command
+from django.db import connection, transaction
 
 from tests.benchmarks.ordinary.shop import tasks
 from tests.benchmarks.ordinary.shop.models import Order
@@ -14,13 +13,13 @@ class Command(BaseCommand):
     def add_arguments(self, parser: CommandParser) -> None:
         parser.add_argument("count", type=int)
 
-    def handle(self, count: int, **options: object) -> str:
+    def handle(self, count: int, **options: object) -> None:
         call_command("migrate", run_syncdb=True, verbosity=0)
-        first, *orders = Order.objects.bulk_create(Order() for _ in range(count))
+        orders = Order.objects.bulk_create(Order() for _ in range(count))
         if SIDES[settings.SIDE].computes:
             tasks.enqueue_computation()
-        tasks.enqueue(order_id=first.pk)  # The first call imports modules.
-        started_at = time.perf_counter()
-        for order in orders:
-            tasks.enqueue(order_id=order.pk)
-        return str(len(orders) / (time.perf_counter() - started_at))
+        with transaction.atomic():
+            for order in orders:
+                tasks.enqueue(order_id=order.pk)
+        with connection.cursor() as cursor:
+            cursor.execute("VACUUM ANALYZE")
