@@ -26,9 +26,6 @@ from django_durable.planner.limits import SEPARATOR
 lazy from django_durable.planner.bounds import Exclusions
 lazy from django_durable.planner.cursors import GroupCursor
 
-# The parameters for a plan without limited keys.
-NO_KEYS = {"keys": "", "oldest": "", "oldest_waiters": "{}", "wanted": "{}", "counts_starts": "{}"}
-
 
 class WakeCursor(NamedTuple):
     """Where a claim starts to look for suspended runs that are due. The default reads from the front."""
@@ -220,13 +217,13 @@ class Claim:
         self,
         ids: list[str],
         starts: Sequence[tuple[str, str]] = (),
-        keys: Mapping[str, str] = NO_KEYS,
         *,
+        has_limits: bool = False,
         commits: bool = False,
     ) -> list[Run]:
         """Claim and return all these runs, or none if any is locked, no longer queued or over its limit."""
-        # `keys` has the parameters for checking the limit keys, from UsageCounter.build_check().
-        rows = self.add("update_claimed_planned", ids=text_array(ids), **keys)
+        # With `has_limits`, the caller must have added select_plan_fits.
+        rows = self.add("update_claimed_planned", ids=text_array(ids), has_limits=has_limits)
         if starts:  # Count each run toward its rate limits.
             started, buckets = zip(*starts, strict=True)
             self.add("insert_starts_of_claim", ids=text_array(started), buckets=text_array(buckets))

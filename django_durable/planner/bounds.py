@@ -76,8 +76,8 @@ groups that pass are read. So a plan becomes final without reading the whole que
 the only group is long, or all groups have runs in flight.
 """
 
-from bisect import bisect_right
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from heapq import heapify, heappop
 from typing import Any, NamedTuple
 
 from django_durable.planner.capacity import (
@@ -208,7 +208,10 @@ class ReadProgress:
         partitions = {**self.left_out.partitions, **self.full.partitions}
         cursor = self.cursor
         if not (groups or partitions):
-            return {group: max(cursor, (rank, line - 1)) for group, (rank, line) in self._positions.items()}
+            return {
+                group: (first[0], first[1] - 1) if first > cursor else cursor
+                for group, first in self._positions.items()
+            }
         starts = {}
         for group, first in self._positions.items():
             behind = min(cursor, groups.get(group, END), partitions.get(get_group_partition(group), END))
@@ -216,9 +219,10 @@ class ReadProgress:
         return starts
 
     def _exclude_full(self, full: dict[Any, Position], left_out: dict[Any, Position], names: Any) -> None:
-        start = self.cursor if self.unread is None else min(self.unread.values(), default=END)
-        for name in names - full.keys():
-            full[name] = min(left_out.pop(name, start), start)
+        if new := names - full.keys():
+            start = self.cursor if self.unread is None else min(self.unread.values(), default=END)
+            full.update(dict.fromkeys(new, start))
+            full.update({name: min(left_out.pop(name), start) for name in new & left_out.keys()})
         for name in full.keys() - names:
             left_out[name] = full.pop(name)
 
@@ -244,8 +248,7 @@ def _before(position: Position) -> Position:
 
 
 def _pull_back(positions: dict[Any, Position], to: Position) -> None:
-    for name, position in positions.items():
-        positions[name] = min(position, to)
+    positions.update({name: to for name, position in positions.items() if position > to})
 
 
 class Contender(NamedTuple):
@@ -258,21 +261,6 @@ class Contender(NamedTuple):
     load: int
     line: int
     group: str
-
-
-class BusyGroups(NamedTuple):
-    """The groups (partitions or limit keys) of a fair queue, sorted from most to least busy."""
-
-    negated: list[int]  # their fairness scores (see `Ranking.load`), negated so that they ascend for bisect
-    groups: list[str]
-
-    @classmethod
-    def from_loads(cls, loads: Mapping[str, int]) -> BusyGroups:
-        groups = sorted(loads, key=loads.__getitem__, reverse=True)
-        return cls([-loads[group] for group in groups], groups)
-
-    def from_load(self, load: int) -> list[str]:
-        return self.groups[: bisect_right(self.negated, -load)]
 
 
 def any_may_win(ranking: Ranking, behind: Position) -> bool:
@@ -311,43 +299,44 @@ def unsafe_exclusions(ranking: Ranking, left_out: LeftOut) -> Exclusions:
             for name, position in left_out.partitions.items()
             if partition_may_win(ranking, name, position)
         ],
-        [group for group, position in left_out.groups.items() if group_may_win(ranking, group, position)],
+        [found.group for found in contenders(ranking, left_out.groups)],
     )
 
 
-def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> Exclusions:
+def safe_exclusions(ranking: Ranking, cursor: Position) -> Exclusions:
     """Return the limit keys and partitions to skip, because none of their unread runs would be chosen."""
     ledger = ranking.ledger
     groups = [group for group in ranking.groups if not group_may_win(ranking, group, cursor)]
     return Exclusions(
         [key for key in ledger.filled_keys if not key_may_win(ranking, key, cursor)],
         [name for name in ledger.filled_partitions if not partition_may_win(ranking, name, cursor)],
-        groups + _too_loaded(ranking, cursor, loaded),
+        groups + _too_loaded(ranking, cursor),
     )
 
 
-def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contender]:
-    """Return the partitions and limit keys from which the claim might choose another run, best first."""
+def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> Iterator[Contender]:
+    """Yield the partitions and limit keys from which the claim might choose another run, best first.
+
+    `unread` says where each group's unread runs begin.
+    """
     last = ranking.picks[-1] if ranking.is_full and ranking.picks else AFTER_ALL
-    closing = ranking.ledger.group_closing
-    loads = ranking.loads
-    picked_groups = ranking.groups
-    found = []
-    for group, behind in unread.items():
-        rank, line = behind  # where the group's unread runs begin
-        load = loads.get(group, 0)
-        if (rank, load, line) > last:
-            # Counting the group's own picks would only add to its load and move it further back.
-            continue
-        if group in picked_groups:
-            load = ranking.load(group, behind)
-        closes = closing(group)
-        if closes and ranking.pick_at(load, behind) < closes:
-            found.append(Contender(rank, load, line, group))
-    return sorted(found)
+    picked = {group: ranking.load(group, unread[group]) for group in unread.keys() & ranking.groups.keys()}
+    loads = ranking.loads | picked
+    # There may be thousands of groups. Only the first few get the whole test, unless they fail it.
+    ahead = [
+        (rank, loads.get(group, 0), line, group)
+        for group, (rank, line) in unread.items()
+        if (rank, loads.get(group, 0), line) <= last
+    ]
+    heapify(ahead)
+    while ahead:
+        rank, load, line, group = heappop(ahead)
+        closes = ranking.ledger.group_closing(group)
+        if closes and ranking.pick_at(load, (rank, line)) < closes:
+            yield Contender(rank, load, line, group)
 
 
-def _too_loaded(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> list[str]:
+def _too_loaded(ranking: Ranking, cursor: Position) -> list[str]:
     """Return the partitions and limit keys of a fair queue that are too busy to get another run now.
 
     Return an empty list if the claim still has room for more runs.
@@ -359,4 +348,5 @@ def _too_loaded(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> list[
     if cursor_rank < rank:
         return []
     may_win_tie = cursor_line < line
-    return loaded.from_load(load + 1 if may_win_tie else load)
+    least = load + 1 if may_win_tie else load
+    return [group for group, own in ranking.loads.items() if own >= least]

@@ -90,7 +90,7 @@ class QueueCursors:
 
     def positions(self) -> dict[str, Position]:
         """Map each partition or limit key to the position at which its queued runs begin."""
-        return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
+        return {group: (rank, line + 1) for rank, line, group in reversed(self._in_order)}
 
     def get_cursors(self, group: str, after: Position, limit: int) -> list[GroupCursor]:
         """Return the positions from which to read a group's runs beyond `after`, one for each priority."""

@@ -19,6 +19,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from django_durable.planner.capacity import (
+    NEVER,
     Candidate,
     CapacityLeft,
     FreeCapacity,
@@ -202,7 +203,7 @@ class Ranking:
         return groups
 
     @property
-    def loads(self) -> Mapping[str, int]:
+    def loads(self) -> dict[str, int]:
         """Map each partition or limit key to a score of how busy it was when the claim began."""
         return self._line.loads
 
@@ -222,29 +223,20 @@ class Ranking:
 
     def _pick_rows(self, rank: int, heads: list[Head]) -> None:
         run_load = RUN_LOAD if self._line.is_fair else 0
-        while heads and not self.is_full:
+        ledger = self.ledger
+        while heads and ledger.closed == NEVER:
             load, line, subqueue, at = heads[0]
-            ready = self._first_with_capacity(subqueue, at)
-            if ready == at:
-                self._pick(subqueue[at], (rank, load, line))
+            row = subqueue[at]
+            if ledger.closing(row.partition, row.limit_key) == NEVER:
+                self.picks.append((rank, load, line))
+                self.rows.append(row)
+                ledger.spend(row.partition, row.limit_key, row.id in self.contended)
                 load += run_load
-                ready = at + 1
-            if ready < len(subqueue):
-                heapreplace(heads, (load, subqueue[ready].line, subqueue, ready))
+            at += 1
+            if at < len(subqueue):
+                heapreplace(heads, (load, subqueue[at].line, subqueue, at))
             else:
                 heappop(heads)
-
-    def _first_with_capacity(self, subqueue: Subqueue, at: int) -> int:
-        closing = self.ledger.closing
-        pick = len(self.picks)
-        while at < len(subqueue) and closing(subqueue[at].partition, subqueue[at].limit_key) <= pick:
-            at += 1
-        return at
-
-    def _pick(self, row: Candidate, pick: Pick) -> None:
-        self.picks.append(pick)
-        self.rows.append(row)
-        self.ledger.spend(row.partition, row.limit_key, row.id in self.contended)
 
 
 class StoppedBy(NamedTuple):

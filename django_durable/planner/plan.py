@@ -26,10 +26,11 @@ even before it is final.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import islice
 from typing import NamedTuple
 
 from django_durable.planner import bounds
-from django_durable.planner.bounds import BusyGroups, Contender, Exclusions, ReadProgress
+from django_durable.planner.bounds import Contender, Exclusions, ReadProgress
 from django_durable.planner.capacity import END, LIMIT_KEY, PARTITION, Candidate, FreeCapacity, Position
 from django_durable.planner.ordering import RUN_LOAD, RankedLine, Ranking, StoppedBy, stopped_by
 
@@ -78,7 +79,6 @@ class Planner:
         self._reading.recount(self._line.full)
         self._contended: set[str] = set()
         self._taken: set[str] = set()
-        self._loaded: BusyGroups | None = None
         self._contenders: list[Contender] = []
         self._windows = 0
         self._requested_in_pass = 1
@@ -116,11 +116,8 @@ class Planner:
 
     def recount(self, capacity: FreeCapacity, busy: Mapping[str, int]) -> None:
         """Update the free capacity, and each group's number of runs in progress (`busy`)."""
-        line = self._line
-        if busy is not line.busy:
-            self._loaded = None
-        line.recount(capacity, busy)
-        self._reading.recount(line.full)
+        self._line.recount(capacity, busy)
+        self._reading.recount(self._line.full)
         self._ranking = None
 
     def taken(self, ids: Iterable[str]) -> None:
@@ -193,7 +190,7 @@ class Planner:
         self._ranked()
         self._requested_in_pass = self._reading.passes
         unread = self._reading.unread or {}
-        best = self._contenders[: max(self._line.capacity.slots, 1)]
+        best = self._contenders
         return [Seek(found.group, unread[found.group], self._depth(found, len(best))) for found in best]
 
     @property
@@ -225,16 +222,15 @@ class Planner:
         """
         if self._reading.unread is not None:
             self._lift_unsafe_exclusions(ranking)
-            self._contenders = bounds.contenders(ranking, self._reading.unread)
+            found = bounds.contenders(ranking, self._reading.unread)
+            self._contenders = list(islice(found, max(self._line.capacity.slots, 1)))
             return not self._contenders
         if not bounds.any_may_win(ranking, self._reading.cursor):
             must_reread = self._lift_unsafe_exclusions(ranking)
             if not must_reread:
                 return True
         if self._reading.passes < MAX_PASSES:
-            self._reading.leave_out(
-                bounds.safe_exclusions(ranking, self._reading.cursor, self._most_loaded())
-            )
+            self._reading.leave_out(bounds.safe_exclusions(ranking, self._reading.cursor))
         return False
 
     def _lift_unsafe_exclusions(self, ranking: Ranking) -> bool:
@@ -250,11 +246,6 @@ class Planner:
             unsafe = Exclusions([*left_out.keys], [*left_out.partitions], [*left_out.groups])
         self._reading.lift(unsafe)
         return True
-
-    def _most_loaded(self) -> BusyGroups:
-        if self._loaded is None:
-            self._loaded = BusyGroups.from_loads(self._line.loads)
-        return self._loaded
 
     def _depth(self, found: Contender, groups: int) -> int:
         """Return how many queued runs to read next from one partition or limit key (`found`)."""

@@ -15,7 +15,6 @@ from django_durable.claims import cursors, readers
 from django_durable.claims.claimer import Claimer
 from django_durable.database import sql
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.models.claim import NO_KEYS
 from django_durable.planner import cursors as cursors_module
 from django_durable.planner import plan
 from django_durable.planner.capacity import Candidate, FreeCapacity
@@ -97,7 +96,7 @@ class History:
             }
             peer.execute(
                 sql.load("update_claimed_planned"),
-                {**params, **NO_KEYS, "version": None, "newest": True, "skipped": None},
+                {**params, "has_limits": False, "version": None, "newest": True, "skipped": None},
             )
         self.peers.append((peer, chosen))
 

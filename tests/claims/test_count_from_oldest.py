@@ -20,7 +20,6 @@ from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.numbers import FROM_START, ClaimNumbers, OldestInFlight
 from django_durable.database import sql, statements
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.models.claim import NO_KEYS
 from django_durable.planner.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, end, hold_snapshot
 from tests.claims.histories import ALWAYS, History, closing_peers, differences
@@ -246,7 +245,14 @@ def graveyard(limits: dict[str, Any]) -> Iterator[None]:
 def unlimited_claim(chosen: list[str]) -> Iterator[psycopg.Connection[Any]]:
     """A claim that has marked rows without looking at any limit, and is not committed."""
     peer = psycopg.connect(connection.connection.info.dsn, cursor_factory=psycopg.ClientCursor)
-    mine = {"ids": chosen, "queue": QUEUE, "executor": uuid4(), "token": uuid4(), "alone": True, **NO_KEYS}
+    mine = {
+        "ids": chosen,
+        "queue": QUEUE,
+        "executor": uuid4(),
+        "token": uuid4(),
+        "alone": True,
+        "has_limits": False,
+    }
     try:
         peer.execute(
             sql.load("update_claimed_planned"), {**mine, "version": None, "newest": True, "skipped": None}

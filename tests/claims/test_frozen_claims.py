@@ -10,7 +10,6 @@ from django.db.models.functions import Now
 from django_durable import Status
 from django_durable.database import sql, statements
 from django_durable.models import Limit, Queue
-from django_durable.models.claim import NO_KEYS
 from django_durable.testing import drain
 from tests.factories import WorkflowFactory
 from tests.support.plan_budgets import IDS, MINE, QUEUE, READY, WOKEN
@@ -25,7 +24,7 @@ ASKED = {
     "lock_limits": {"keys": "k"},
     "lock_planned_runs": {"ids": IDS[:1], "queue": QUEUE, **READY},
     "lock_queue": {"queue": QUEUE},
-    "update_claimed_planned": {"ids": IDS[:1], **MINE, **NO_KEYS},
+    "update_claimed_planned": {"ids": IDS[:1], **MINE, "has_limits": False},
     "lock_behind_other_claims": {"queue": QUEUE, "peer_timeout": "1s"},
     "select_queue_limits": {"queue": QUEUE},
 }

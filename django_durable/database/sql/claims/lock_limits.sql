@@ -6,7 +6,7 @@
 --   indexes    durable_limit_pkey, durable_limit_patterns
 --   planner    ignores sorts, long-lived
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; if there are patterns, the keys' advisory locks, without waiting
---   returns    the locked keys as an array, and whether that is all of them, which update_claimed_planned reads too
+--   returns    the locked keys as an array, and whether that is all of them, which select_plan_fits reads too
 --
 -- Parameters:
 --   keys  the limit keys, joined by the control character \x1f, which no key can contain
@@ -22,7 +22,7 @@ WITH idle_timeout AS MATERIALIZED (
     FOR NO KEY UPDATE SKIP LOCKED
 )
 SELECT coalesce(array_agg(given.key), '{}'),
-    -- update_claimed_planned follows in the same round trip, and claims nothing unless this is 'true'.
+    -- select_plan_fits follows in the same round trip, and rejects the plan unless this is 'true'.
     set_config('durable.limits_locked', (count(*) = cardinality(string_to_array(%(keys)s, E'\x1f')))::text, true)
 FROM unnest(string_to_array(%(keys)s, E'\x1f')) AS given (key)
 WHERE CASE
