@@ -1,8 +1,11 @@
-"""The median time to claim 20 of 100,000 or 1,000,000 ready runs, compared with ranking the whole queue.
+"""The median time to claim 20 of 100,000 ready runs, compared with ranking the whole queue.
 
-A cold claim has no cursors, but its connection has claimed before. Its runs are put back and the table is
-vacuumed, so each cold claim sees the same queue. Warm claims use cursors where those help. Between them, the
-claimed runs finish and as many new ones arrive.
+The table has a row for each queue: the layout in which the claim gains least, and the slowest first claim of
+any layout. By default, it has the queues for which akadze 0.6.0 has published the gain of its windowed claim.
+
+A first claim has no cursors, but its connection has claimed before. Its runs are put back and the table is
+vacuumed, so each first claim sees the same queue. Later claims use cursors where those help. Between them,
+the claimed runs finish and as many new ones arrive.
 
 The time includes the commit, but not the preceding query for the queues that have work.
 """
@@ -11,7 +14,7 @@ import statistics
 import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import uuid4
 
 from django.db import connection, transaction
@@ -20,13 +23,27 @@ from django.test.utils import override_settings
 
 from django_durable.claims.claimer import Claimer
 from django_durable.database import sql
-from tests.benchmarks.data_sets import DATA_SETS, LAYOUTS, QUEUE, DataSet
+from tests.benchmarks.data_sets import DATA_SETS, QUEUE, DataSet
 from tests.benchmarks.full_ranking import claim_by_full_ranking
 from tests.benchmarks.report import Report
 
 SLOTS = 20
-SIZES = (100_000, 1_000_000)
+ROWS = 100_000
 ROUNDS = 15
+# The milliseconds of akadze's full ranking, divided by those of its windowed claim, for ROWS and SLOTS.
+PUBLISHED_GAINS = {
+    ("20k-keys", "fair"): 313 / 2.6,
+    ("200-of-400-busy", "fair"): 276 / 7.3,
+    ("5k-urgent", "fair"): 255 / 4.6,
+    ("1k-keys-at-limit", "default"): 201 / 14,
+    ("1k-keys-at-limit", "fair"): 252 / 15,
+    ("50-keys-one-deep", "fair"): 190 / 4.3,
+    ("first-50k-blocked", "default"): 187 / 5.7,
+    ("first-50k-blocked", "fair"): 159 / 4.2,
+    ("one-group", "fair"): 120 / 17.9,
+    ("whole-queue-blocked", "default"): 93 / 16.1,
+    ("whole-queue-blocked", "fair"): 92 / 17.2,
+}
 
 
 class Cost(NamedTuple):
@@ -35,27 +52,57 @@ class Cost(NamedTuple):
     seconds: float
     cpu: float
 
+    def __str__(self) -> str:
+        return f"{self.seconds * 1000:.2f} ms ({self.cpu * 1000:.2f} of CPU)"
 
-def run(quick: bool, only: Sequence[str], sizes: Sequence[int] = ()) -> Report:
-    """Quick: the main layout alone, and unless sizes are given the smaller one."""
+
+class Timing(NamedTuple):
+    """The milliseconds that were measured in one layout."""
+
+    layout: str
+    ranking: float
+    first: float
+    later: float
+
+    @property
+    def gain(self) -> float:
+        return self.ranking / self.later
+
+
+def run(quick: bool, only: Sequence[str], sizes: Sequence[int] = (ROWS,)) -> Report:
+    """Quick: the main layout alone."""
     report = Report("claim")
-    for rows in sizes or (SIZES[:1] if quick else SIZES):
-        for data_set in DATA_SETS:
-            if not only or data_set.name in only:
-                _measure(report, data_set, rows, quick)
+    names = only or [name for name, _ in PUBLISHED_GAINS]
+    (rows,) = sizes
+    for data_set in DATA_SETS:
+        for order in data_set.orders if data_set.name in names else ():
+            layouts = [data_set.main_layout] if quick else data_set.layouts
+            timings = [measure(data_set, order, layout, rows) for layout in layouts]
+            published = PUBLISHED_GAINS.get((data_set.name, order)) if rows == ROWS else None
+            report.rows.append({"queue": data_set.name, "order": order, **summarize(timings, published)})
     return report
 
 
-def _measure(report: Report, data_set: DataSet, rows: int, quick: bool) -> None:
-    for order in data_set.orders:
-        for layout in [data_set.main_layout] if quick else LAYOUTS:
-            data_set.load(order, layout, rows)
-            full = full_ranking(order)
-            named = {"data": data_set.name, "order": order, "layout": layout, "rows": rows}
-            for state, measure in (("cold", cold), ("warm", warm)):
-                taken = measure()
-                found = {"full_ranking_ms": round(full, 1), "cpu_ms": round(taken.cpu * 1000, 2)}
-                report.add("claim", taken.seconds * 1000, "ms", **named, state=state, **found)
+def measure(data_set: DataSet, order: str, layout: str, rows: int) -> Timing:
+    data_set.load(order, layout, rows)
+    ranking, first, later = full_ranking(order), cold(), warm()
+    found = f"ranking {ranking:.0f} ms, first claim {first}, claim {later}"
+    print(f"   {data_set.name}, {order}, {layout}: {found}", flush=True)
+    return Timing(layout, ranking, first.seconds * 1000, later.seconds * 1000)
+
+
+def summarize(timings: Sequence[Timing], published: float | None) -> dict[str, Any]:
+    worst = min(timings, key=lambda timing: timing.gain)
+    row = {
+        "worst layout": worst.layout,
+        "ranking, ms": round(worst.ranking),
+        "claim, ms": round(worst.later, 1),
+        "slowest first claim, ms": round(max(timing.first for timing in timings), 1),
+        "gain": round(worst.gain),
+    }
+    if published is not None:
+        row |= {"akadze's gain": round(published, 1), "quotient": round(worst.gain / published, 2)}
+    return row
 
 
 def full_ranking(order: str, rounds: int = 3) -> float:

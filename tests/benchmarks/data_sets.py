@@ -2,7 +2,7 @@
 
 A layout places the rows that a claim must skip or prefer in `front` of the others, `mixed` among them or
 `behind` them. If all rows are alike, it decides whether a key's rows are adjacent (front, behind) or not
-(mixed). With at most one key, the three layouts are identical and their results differ only by noise.
+(mixed). With at most one key, there is only one layout.
 """
 
 from collections.abc import Callable
@@ -33,6 +33,7 @@ class DataSet:
     running: tuple[tuple[str, int], ...] = ()  # keys or partitions, and how many runs of each are in flight
     sleepers: int = 0  # sleeping runs, one for each of the first keys or partitions named "s0", "s1", …
     main_layout: str = "mixed"
+    layouts: tuple[str, ...] = LAYOUTS
 
     def load(self, order: str, layout: str, n: int) -> None:
         """Write it into emptied tables and vacuum them."""
@@ -132,13 +133,14 @@ DATA_SETS = (
         running=(("b0", 1),),
         main_layout="front",
     ),
-    DataSet("one-group", FAIR),
+    DataSet("one-group", FAIR, layouts=("mixed",)),
     DataSet(
         "whole-queue-blocked",
         BOTH,
         key=lambda layout, n: "'b0'",
         limited=("b0",),
         running=(("b0", 1),),
+        layouts=("mixed",),
     ),
     DataSet("steady-400-groups", FAIR, key=_spread("k", 400), running=_runs("k", range(400), 1)),
     DataSet("8-tenants", FAIR, key=_spread("k", 8)),
@@ -149,7 +151,7 @@ DATA_SETS = (
         limits={"partition_concurrency": 1},
         running=_runs("p", range(0, 5000, 2), 1),
     ),
-    DataSet("no-limits", DEFAULT),
+    DataSet("no-limits", DEFAULT, layouts=("mixed",)),
     DataSet("100k-sleepers", FAIR, key=_spread("s", 400), sleepers=100_000),
     DataSet("5k-sleeping-groups", FAIR, key=_spread("s", 5000), sleepers=5000),
 )
