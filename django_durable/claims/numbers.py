@@ -32,6 +32,7 @@ from django.db import connections
 
 from django_durable.database.connections import get_driver_connection
 from django_durable.database.statements import Rows, Statement
+from django_durable.planner.limits import limit_bucket
 
 # The seconds between polls. A count reads only the dead rows that accumulate in this time.
 POLL_INTERVAL = 1.0
@@ -118,6 +119,13 @@ class OldestInFlight:
     def buckets(self) -> Collection[str]:
         """The queues and limit keys that have an entry in this cache."""
         return self._oldest.keys()
+
+    def list_keys(self) -> dict[str, int]:
+        """Return the result of `get()` for each limit key in this cache."""
+        start = limit_bucket("")
+        return {
+            name.removeprefix(start): first for name, first in self._oldest.items() if name.startswith(start)
+        }
 
     def record(self, bucket: str, first: int | None) -> None:
         """Cache where the next count of a queue's or limit key's runs in progress can start."""

@@ -4,7 +4,7 @@
 *group*: the runs of one partition, or those without a partition that share a limit key.
 """
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence, Sized
 from itertools import groupby
 from operator import attrgetter, itemgetter
 from typing import NamedTuple
@@ -12,9 +12,12 @@ from typing import NamedTuple
 from django_durable.core.run import Run
 from django_durable.database.statements import Rows
 from django_durable.models.claim import Claim
+from django_durable.planner.bounds import Exclusions
 from django_durable.planner.capacity import (
     END,
     HEAD,
+    LIMIT_KEY,
+    PARTITION,
     Candidate,
     Position,
     get_group_limit_key,
@@ -65,7 +68,9 @@ class FrontReader:
     def rewind(self) -> None:
         """Prepare to read the queue for a new plan."""
         self._first: tuple[Rows, int] | None = None  # the prefetched window, and its size
-        self._windows = 0
+        self._front: Rows = []
+        self.skipped: Exclusions | None = None
+        self.windows = 0
         self._walked: dict[str, Position] = {}
         self._walked_to: str | None = None
         self._budget = 0  # groups that the next step of the walk may list
@@ -74,24 +79,40 @@ class FrontReader:
         """Claim and return the queue's first runs if it has no limits. Return None if it needs a plan."""
         return self.claim.take_first(slots)
 
-    def prefetch(self, slots: int) -> None:
-        """Add the query for the first rows of the queue to the claim's next round trip."""
-        size = window_size(slots)
-        rows = self.claim.add_first_window(size)
-        self._first = (rows, size)
+    def prefetch(self, slots: int, skipped: Exclusions | None = None) -> None:
+        """Add the query for the first rows of the queue to the claim's next round trip.
+
+        If keys and groups are to be `skipped`, begin with what would otherwise be the second window.
+        """
+        self.skipped = skipped
+        if skipped is None:
+            size = window_size(slots)
+            self._first = (self.claim.add_first_window(size), size)
+        else:
+            # This shows that no skipped run has a higher priority than the window's runs.
+            self._front = self.claim.add_first_window(1)
+            size = window_size(slots, 1)
+            self._first = (self.claim.add_window(HEAD, size, _first_stretch(skipped.keys), skipped), size)
+
+    @property
+    def front(self) -> Position:
+        """A position before all queued runs. It is known once a window with skipped runs has been read."""
+        return next(((rank, line - 1) for _, rank, line, *_ in self._front), HEAD)
 
     def next_window(self, planner: Planner) -> Window:
         """Read the next batch of queued runs that the planner asks for, in queue order."""
-        self._windows += 1
-        if self._windows == 1 and self._first is not None:
-            self.claim.send()
-            first, size = self._first
-            return Window([Candidate(*row) for row in first], ended=len(first) < size)
-        size = planner.window
-        least = max(STRETCH, ROWS_PER_GROUP * len(planner.full_groups))
-        stretch = max(size, self._grow(least) // GROWTH)
-        rows, reached = self.claim.read_window(planner.request_cursor(), size, stretch, planner.exclusions)
-        return Window(rows, ended=len(rows) < size and reached is None, reached=reached)
+        self.windows += 1
+        if self.windows == 1 and self._first is not None:
+            rows, size = self._first
+        else:
+            size = planner.window
+            stretch = max(size, self._grow(_first_stretch(planner.full_groups)) // GROWTH)
+            rows = self.claim.add_window(planner.request_cursor(), size, stretch, planner.exclusions)
+        self.claim.send()
+        reached = rows.pop()[1:3] if rows and rows[-1][0] is None else None
+        return Window(
+            list(map(Candidate._make, rows)), ended=len(rows) < size and reached is None, reached=reached
+        )
 
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
         """Fetch runs from each partition or limit key that the planner requests, as (request, runs) pairs."""
@@ -112,7 +133,7 @@ class FrontReader:
         # To get past runs that can't start, a claim can scan more rows, or list the groups and read only the
         # useful ones. It can't know which is cheaper, so it alternates, in steps that grow at the same rate.
         # That costs at most a few times as much as the cheaper way.
-        if self._windows < WINDOWS_BEFORE_DIRECTORY:
+        if self.windows < WINDOWS_BEFORE_DIRECTORY:
             return None
         # Estimate the number of groups from `busy`, the number that have runs in progress.
         self._budget += max(self._grow(GROUPS_PER_STEP), min(2 * busy + 1, MAX_GROUPS_AT_FIRST))
@@ -120,7 +141,7 @@ class FrontReader:
         if self._walked_to is None and self._budget < len(full):
             # Only a complete list is useful, and it probably includes the full groups.
             return None
-        count = self._budget
+        count = self._budget + (len(full) if self._walked_to is None else 0)
         self._budget = 0
         found = self.claim.list_groups(self._walked_to, count, full)
         steps = 0
@@ -131,7 +152,7 @@ class FrontReader:
         return self._walked if steps < count else None
 
     def _grow(self, bound: int) -> int:
-        return int(bound * GROWTH ** (self._windows - 1))
+        return int(bound * GROWTH ** (self.windows - 1))
 
 
 class CursorReader:
@@ -144,14 +165,16 @@ class CursorReader:
         self.claim = claim
         self.rank_by_rank = rank_by_rank
         self.cursors = cursors
-        self.first_rank = cursors.first_rank
+        self.front = cursors.front
+        self.first_rank = self.front[0]
         self._seen: dict[GroupCursor, list[Candidate]] = {}
         self.rewind()
 
     def rewind(self) -> None:
         """Prepare to read the queue for a new plan."""
         self._first: tuple[list[GroupCursor], Position, Rows] | None = None  # the prefetched window
-        self._windows = 0
+        self.skipped: Exclusions | None = None
+        self.windows = 0
         self._cursors_read = 0
 
     def take_first(self, slots: int) -> list[Run] | None:
@@ -167,17 +190,18 @@ class CursorReader:
             self._seen[cursor] = seen
         return runs or None
 
-    def prefetch(self, slots: int) -> None:
+    def prefetch(self, slots: int, skipped: Exclusions | None = None) -> None:
         """Add the query for the first batch of queued runs to the claim's next round trip."""
         if not self._compares_all_groups:  # Otherwise, each group is read separately.
+            self.skipped = skipped
             most, size = _size_window(window_size(slots), 0)
-            cursors, reached = self.cursors.next_cursors(HEAD, most, size, lambda _: False)
+            cursors, reached = self.cursors.next_cursors(HEAD, most, size, self._build_filter(skipped))
             rows = self._add_window(cursors, [])
             self._first = (cursors, reached, rows)
 
     def next_window(self, planner: Planner) -> Window:
         reached, rows = self._next_rows(planner)
-        self._windows += 1
+        self.windows += 1
         for cursor, found in rows.items():
             if len(found) == cursor.limit:
                 reached = min(reached, found[-1].position)
@@ -185,12 +209,12 @@ class CursorReader:
         return Window(in_order, ended=reached == END, reached=reached)
 
     def _next_rows(self, planner: Planner) -> tuple[Position, dict[GroupCursor, list[Candidate]]]:
-        if self._windows == 0 and self._first is not None:
+        if self.windows == 0 and self._first is not None:
             cursors, reached, rows = self._first
             return reached, self._fetch_by_cursor(cursors, [], rows)
-        sizes = _size_window(planner.window, self._windows)
+        sizes = _size_window(planner.window, self.windows)
         cursors, reached = self.cursors.next_cursors(
-            planner.request_cursor(), *sizes, self._build_filter(planner)
+            planner.request_cursor(), *sizes, self._build_filter(planner.exclusions)
         )
         return reached, self._read(cursors, planner)
 
@@ -223,15 +247,17 @@ class CursorReader:
         for cursor, seen in self._seen.items():
             self.cursors.advance(cursor, seen, gone)
 
-    def _build_filter(self, planner: Planner) -> Callable[[str], bool]:
+    def _build_filter(self, exclusions: Exclusions | None) -> Callable[[str], bool]:
         """Return a predicate that tests whether a partition or limit key is excluded from the next read."""
         # Excluded groups are skipped without a query, so a claim's cost depends on the groups that it reads.
-        if not self.cursors.by_group:
+        if exclusions is None or not self.cursors.by_group:
             return lambda group: False
-        keys, partitions, groups = map(set, planner.exclusions.by_kind)
-        return lambda group: (
-            group in groups or get_group_limit_key(group) in keys or get_group_partition(group) in partitions
-        )
+        keys, partitions, groups = exclusions
+        excluded = {*groups, *(LIMIT_KEY + key for key in keys)}
+        excluded.update(PARTITION + name for name in partitions if name is not None)
+        if None in partitions:
+            return lambda group: group in excluded or get_group_partition(group) is None
+        return excluded.__contains__
 
     def _read(self, cursors: Sequence[GroupCursor], planner: Planner) -> dict[GroupCursor, list[Candidate]]:
         keys = _get_excluded_keys(planner, cursors) if self.cursors.by_group else planner.exclusions.keys
@@ -255,6 +281,10 @@ class CursorReader:
 
 
 Reader = FrontReader | CursorReader
+
+
+def _first_stretch(full_groups: Sized) -> int:
+    return max(STRETCH, ROWS_PER_GROUP * len(full_groups))
 
 
 def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list[str]:

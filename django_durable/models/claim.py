@@ -17,10 +17,10 @@ from django_durable.database import statements
 from django_durable.database.statements import Rows, Statement, text_array, uuid_array
 from django_durable.planner.capacity import (
     HEAD,
+    PARTITION,
     Candidate,
     Position,
-    get_group_limit_key,
-    get_group_partition,
+    filter_groups,
 )
 from django_durable.planner.limits import SEPARATOR
 lazy from django_durable.planner.bounds import Exclusions
@@ -168,28 +168,18 @@ class Claim:
         """Buffer a query for the first `size` queued runs. Return a list that `send()` fills."""
         return self.add("select_waiting_runs", rank=HEAD[0], line=HEAD[1], size=size)
 
-    def read_window(
-        self, after: Position, size: int, stretch: int, excluded: Exclusions
-    ) -> tuple[list[Candidate], Position | None]:
-        """Read the next `size` queued runs that aren't excluded, scanning at most `stretch` rows.
+    def add_window(self, after: Position, size: int, stretch: int, excluded: Exclusions) -> Rows:
+        """Buffer a query for the next `size` queued runs that aren't excluded, scanning at most `stretch`.
 
-        Return the runs and, if the scan was cut short, the queue position at which to resume it.
+        If the scan is cut short, a last row without an id has the queue position at which to resume it.
         """
         # In SQL, '' stands for the null partition and the null key.
         partitions = [name or "" for name in excluded.partitions]
-        partitions += [name for name in map(get_group_partition, excluded.groups) if name is not None]
-        key_groups = [
-            get_group_limit_key(group) or ""
-            for group in excluded.groups
-            if get_group_partition(group) is None
-        ]
+        partitions += filter_groups(excluded.groups, PARTITION)
+        key_groups = [group[2:] for group in excluded.groups if not group.startswith(PARTITION)]
         bounds = {"rank": after[0], "line": after[1], "size": size, "stretch": stretch}
         skipped = {"partitions": text_array(partitions), "key_groups": text_array(key_groups)}
-        rows = self._fetch(
-            "select_waiting_except_full", keys=SEPARATOR.join(excluded.keys), **bounds, **skipped
-        )
-        reached = rows.pop()[1:3] if rows and rows[-1][0] is None else None
-        return [Candidate(*row) for row in rows], reached
+        return self.add("select_waiting_except_full", keys=SEPARATOR.join(excluded.keys), **bounds, **skipped)
 
     def list_groups(self, after: str | None, count: int, full: Sequence[str]) -> Rows:
         """Return one page of the partitions or limit keys that have queued runs, sorted by name."""

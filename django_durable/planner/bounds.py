@@ -323,11 +323,8 @@ def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> Iterator[Con
     picked = {group: ranking.load(group, unread[group]) for group in unread.keys() & ranking.groups.keys()}
     loads = ranking.loads | picked
     # There may be thousands of groups. Only the first few get the whole test, unless they fail it.
-    ahead = [
-        (rank, loads.get(group, 0), line, group)
-        for group, (rank, line) in unread.items()
-        if (rank, loads.get(group, 0), line) <= last
-    ]
+    heads = [(rank, loads.get(group, 0), line, group) for group, (rank, line) in unread.items()]
+    ahead = [head for head in heads if head < last]
     heapify(ahead)
     while ahead:
         rank, load, line, group = heappop(ahead)

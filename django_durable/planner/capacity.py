@@ -1,7 +1,7 @@
 """Computes how many more runs each limit lets a claim start."""
 
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -60,6 +60,11 @@ def get_group_partition(group: str) -> str | None:
 def get_group_limit_key(group: str) -> str | None:
     """Return the limit key in a name from `get_group()`, such as "api" for "k:api", or else None."""
     return group[2:] if group[:2] == LIMIT_KEY else None
+
+
+def filter_groups(groups: Iterable[str], kind: str) -> Iterator[str]:
+    """Yield the partitions or limit keys in names from `get_group()`. `kind` is PARTITION or LIMIT_KEY."""
+    return (group[2:] for group in groups if group[:2] == kind)
 
 
 class FullAtStart(NamedTuple):

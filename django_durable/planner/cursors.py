@@ -77,9 +77,9 @@ class QueueCursors:
         return len(self._in_order)
 
     @property
-    def first_rank(self) -> int:
-        """A rank that no queued run precedes."""
-        return self._in_order[0][0] if self._in_order else END[0]
+    def front(self) -> Position:
+        """A position before all queued runs."""
+        return self._in_order[0][:2] if self._in_order else END
 
     def move_back(self, arrival: Arrival) -> None:
         """Move a cursor back to just before this newly queued run, so that the next claim reads it."""

@@ -77,6 +77,7 @@ class Planner:
         self._line = RankedLine(capacity, {} if busy is None else busy, fair, served)
         self._reading = ReadProgress()
         self._reading.recount(self._line.full)
+        self._skipped = Exclusions([], [], [])
         self._contended: set[str] = set()
         self._taken: set[str] = set()
         self._contenders: list[Contender] = []
@@ -95,6 +96,17 @@ class Planner:
         if self._is_request_current():
             self._reading.advance(rows, ended, reached)
         self._take_in(rows)
+
+    def skip(self, names: Exclusions, front: Position) -> None:
+        """Record that the first read excludes these keys and groups, although their runs may be needed.
+
+        No run may lie at or before `front`. If the guess was wrong, the planner asks for the skipped runs.
+        """
+        self._skipped = names
+        self._reading.advance((), False, front)
+        full = self._line.full.keys
+        self._reading.leave_out(names._replace(keys=[key for key in names.keys if key not in full]))
+        self._ranking = None
 
     def read_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
         """Give the planner the runs that were read from one partition or limit key (`group`).
@@ -154,6 +166,11 @@ class Planner:
         self._ranked()
         return self._is_final
 
+    @property
+    def was_decided_by_windows(self) -> bool:
+        """Whether windows have filled the plan, without a directory and before the end of the queue."""
+        return self._ranked().is_full and self._reading.cursor != END
+
     def request_cursor(self) -> Position:
         """Return the queue position after which the caller should read the next batch of queued runs.
 
@@ -199,6 +216,7 @@ class Planner:
         ranking = self._ranked()
         reading = self._reading
         unread = [group for group, position in (reading.unread or {}).items() if position != END]
+        unread += [LIMIT_KEY + key for key in self._skipped.keys] + self._skipped.groups
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
     def _is_request_current(self) -> bool:

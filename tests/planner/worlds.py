@@ -31,6 +31,7 @@ class World:
     keys_counted_when_met: bool = False
     served: set[str] = field(default_factory=set)  # groups that had their turn in earlier claims
     stretch: int | None = None  # how many rows a window looks at, those left out among them; None: to the end
+    skipped: Exclusions | None = None  # what the first window leaves out, rightly or not
 
     def expected(self) -> list[str]:
         rows = [row for row in self.rows if row.id not in self.gone]
@@ -153,10 +154,14 @@ class Claim:
     def _read_window(self) -> None:
         sizes = self.world.windows
         size = sizes.pop(0) if len(sizes) > 1 else sizes[0]
+        skipped = self.world.skipped if self.reads == 1 and self.reader.line else None
         rows, ended, reached = self.reader.window(
-            self.planner.request_cursor(), self.planner.exclusions, size
+            self.planner.request_cursor(), skipped or self.planner.exclusions, size
         )
         self._count(rows)
+        if skipped:
+            rank, line = self.reader.line[0].position
+            self.planner.skip(skipped, (rank, line - 1))
         self.planner.read(rows, ended, reached)
 
     def _count(self, rows: list[Candidate]) -> None:
@@ -211,6 +216,7 @@ def random_world(seed: int) -> World:
         keys_counted_when_met=rng.random() < 0.5,
         stretch=rng.choice([None, 5, 20]),
         served=random_served(rng, names),
+        skipped=random_skipped(rng, names) if rng.random() < 0.3 else None,
     )
 
 
@@ -261,6 +267,10 @@ def random_served(rng: random.Random, names: str) -> set[str]:
     share = rng.choice([0, 0, 0.5, 1])
     groups = ["", *("k:" + name for name in names), *("p:" + name for name in names)]
     return {group for group in groups if rng.random() < share}
+
+
+def random_skipped(rng: random.Random, names: str) -> Exclusions:
+    return Exclusions([key for key in names if rng.random() < 0.3], [], sorted(random_served(rng, names)))
 
 
 def random_ids(rng: random.Random, rows: list[Candidate]) -> set[str]:

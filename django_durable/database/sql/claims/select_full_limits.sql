@@ -4,8 +4,9 @@
 --              durable_limit_hold_pkey, durable_rate_waiter_line
 --   planner    no sorts
 --   locks      nothing; a key that gains capacity meanwhile is left to the next claim
---   returns    two joined strings: the keys, and the lowest claim number in flight of each; nulls if no key is full
-SELECT string_agg(l.key, E'\x1f'), string_agg(coalesce(capacity.first::text, ''), E'\x1f')
+--   returns    two joined strings: the keys, and the lowest claim number in flight of each, unless that is still its
+--              `oldest`; nulls if no key is full
+SELECT string_agg(l.key, E'\x1f'), string_agg(coalesce(nullif(capacity.first, l.oldest)::text, ''), E'\x1f')
 FROM (
     SELECT l.*, coalesce(known.oldest, 0) AS oldest
     FROM (SELECT * FROM durable_limit AS l ORDER BY l.key LIMIT %(most)s) AS l
