@@ -192,19 +192,27 @@ class CursorReader:
 
     def prefetch(self, slots: int, skipped: Exclusions | None = None) -> None:
         """Add the query for the first batch of queued runs to the claim's next round trip."""
-        if not self._compares_all_groups:  # Otherwise, each group is read separately.
-            self.skipped = skipped
-            most, size = _size_window(window_size(slots), 0)
-            cursors, reached = self.cursors.next_cursors(HEAD, most, size, self._build_filter(skipped))
-            rows = self._add_window(cursors, [])
-            self._first = (cursors, reached, rows)
+        if self._compares_all_groups and skipped is None:
+            return  # Each group is read separately.
+        self.skipped = skipped
+        most, size = _size_window(window_size(slots), 0)
+        size = 0 if self._expects_idle_groups else size
+        cursors, reached = self.cursors.next_cursors(HEAD, most, size, self._build_filter(skipped))
+        if self._expects_idle_groups and len(cursors) < most:
+            self.skipped = None  # Too few groups are left.
+        else:
+            self._first = (cursors, reached, self._add_window(cursors, []))
 
     def next_window(self, planner: Planner) -> Window:
         reached, rows = self._next_rows(planner)
+        cut = [
+            (cursor.group, found[-1].position) for cursor, found in rows.items() if len(found) == cursor.limit
+        ]
+        if self._expects_idle_groups:
+            planner.skip_rest(cut)
+        else:
+            reached = min([reached, *(position for _, position in cut)])
         self.windows += 1
-        for cursor, found in rows.items():
-            if len(found) == cursor.limit:
-                reached = min(reached, found[-1].position)
         in_order = sorted((row for found in rows.values() for row in found), key=_position)
         return Window(in_order, ended=reached == END, reached=reached)
 
@@ -229,7 +237,14 @@ class CursorReader:
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
         """Return {partition or limit key: its cursor's position}, or None to keep reading in queue order."""
         # In a fair queue, the positions let the planner read only the groups that could be served next.
-        return self.cursors.positions() if self._compares_all_groups else None
+        return (
+            self.cursors.positions() if self._compares_all_groups and not self._expects_idle_groups else None
+        )
+
+    @property
+    def _expects_idle_groups(self) -> bool:
+        """Whether the next window should fill a fair plan with the first run of each group that it reads."""
+        return self.windows == 0 and self.skipped is not None and self.cursors.fair and self.cursors.by_group
 
     @property
     def _compares_all_groups(self) -> bool:

@@ -108,6 +108,12 @@ class Planner:
         self._reading.leave_out(names._replace(keys=[key for key in names.keys if key not in full]))
         self._ranking = None
 
+    def skip_rest(self, groups: Iterable[tuple[str, Position]]) -> None:
+        """Record that the first read excludes the runs of these groups after these positions."""
+        left_out = self._reading.left_out.groups
+        for group, position in groups:
+            left_out[group] = min(position, left_out.get(group, END))
+
     def read_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
         """Give the planner the runs that were read from one partition or limit key (`group`).
 
@@ -167,9 +173,10 @@ class Planner:
         return self._is_final
 
     @property
-    def was_decided_by_windows(self) -> bool:
-        """Whether windows have filled the plan, without a directory and before the end of the queue."""
-        return self._ranked().is_full and self._reading.cursor != END
+    def is_filled_by_idle_groups(self) -> bool:
+        """Whether the plan is full and its last run had no load, so that one window can prove it final."""
+        ranking = self._ranked()
+        return ranking.is_full and bool(ranking.picks) and ranking.picks[-1][1] == 0
 
     def request_cursor(self) -> Position:
         """Return the queue position after which the caller should read the next batch of queued runs.
