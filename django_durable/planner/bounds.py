@@ -56,6 +56,7 @@ cursor, says what later reads can exclude:
   partition holds many groups and is tested with load 0.
 * A group, seen or not, is excluded if its load at the cursor's rank is at least that of the last pick of a
   full plan.
+* The first read may exclude any keys and groups as a guess, because the recheck below decides.
 
 Rechecking. All this holds only for the plan so far. If rows have two keys, a new row may take a limit key's
 last capacity from a planned row, whose partition then opens again; the plan may even get shorter. A row
