@@ -85,7 +85,8 @@ def run(quick: bool, only: Sequence[str], sizes: Sequence[int] = (ROWS,)) -> Rep
 
 def measure(data_set: DataSet, order: str, layout: str, rows: int) -> Timing:
     data_set.load(order, layout, rows)
-    ranking, first, later = full_ranking(order), cold(), warm()
+    # The two sides of the gain come one after the other, because the speed of a machine drifts.
+    first, ranking, later = cold(), full_ranking(order), warm()
     found = f"ranking {ranking:.0f} ms, first claim {first}, claim {later}"
     print(f"   {data_set.name}, {order}, {layout}: {found}", flush=True)
     return Timing(layout, ranking, first.seconds * 1000, later.seconds * 1000)
