@@ -10,6 +10,7 @@ from django_durable import Status
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, WorkflowStatus
 from tests.support.queue_world import HERE, PEER, QueueWorld, Row, load_rows
+from tests.support.sent_statements import texts
 
 pytestmark = pytest.mark.django_db(transaction=True)
 SLOTS = 2
@@ -78,3 +79,18 @@ def test_an_urgent_run_of_a_skipped_group_goes_first(in_a_round):
 def test_skipped_groups_are_served_again_if_no_others_are_left(in_a_round):
     WorkflowStatus.objects.exclude(id__in=["g0.1", "g1.1", "g4.0", "g4.1"]).delete()
     assert claim(in_a_round)[0] == ["g4.0", "g0.1"]
+
+
+def test_many_full_keys_are_not_counted_again_once_they_are_no_longer_in_the_way(settings):
+    settings.DURABLE = {"CURSORS": "never"}
+    keys = [f"full{number}" for number in range(150)]
+    running = {"status": Status.PENDING, "executor": PEER, "holds_slot": True}
+    rows = [Row(f"running{seq}", 9000 + seq, key=key, **running) for seq, key in enumerate(keys)]
+    rows += [Row(f"blocked{seq}", seq, key=key) for seq, key in enumerate(keys, 1)]
+    QueueWorld(rows, {"fair": True}, keys={key: {"max_running": 1} for key in keys}).load()
+    claimer = Claimer(uuid4(), "default")
+    assert claim(claimer)[0] == []
+    load_rows([Row(f"urgent{seq}", 5000 + seq, priority=5, key=f"k{seq}") for seq in range(20)])
+    with CaptureQueriesContext(connection) as sent:
+        assert claim(claimer)[0] == ["urgent0", "urgent1"]
+    assert not any("WHERE capacity.free <= 0" in text for text in texts(sent.captured_queries))
