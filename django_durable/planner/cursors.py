@@ -77,9 +77,9 @@ class QueueCursors:
         return len(self._in_order)
 
     @property
-    def first_rank(self) -> int:
-        """A rank that no queued run precedes."""
-        return self._in_order[0][0] if self._in_order else END[0]
+    def front(self) -> Position:
+        """A position before all queued runs."""
+        return self._in_order[0][:2] if self._in_order else END
 
     def move_back(self, arrival: Arrival) -> None:
         """Move a cursor back to just before this newly queued run, so that the next claim reads it."""
@@ -90,7 +90,7 @@ class QueueCursors:
 
     def positions(self) -> dict[str, Position]:
         """Map each partition or limit key to the position at which its queued runs begin."""
-        return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
+        return {group: (rank, line + 1) for rank, line, group in reversed(self._in_order)}
 
     def get_cursors(self, group: str, after: Position, limit: int) -> list[GroupCursor]:
         """Return the positions from which to read a group's runs beyond `after`, one for each priority."""

@@ -26,10 +26,11 @@ even before it is final.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import islice
 from typing import NamedTuple
 
 from django_durable.planner import bounds
-from django_durable.planner.bounds import BusyGroups, Contender, Exclusions, ReadProgress
+from django_durable.planner.bounds import Contender, Exclusions, ReadProgress
 from django_durable.planner.capacity import END, LIMIT_KEY, PARTITION, Candidate, FreeCapacity, Position
 from django_durable.planner.ordering import RUN_LOAD, RankedLine, Ranking, StoppedBy, stopped_by
 
@@ -76,9 +77,9 @@ class Planner:
         self._line = RankedLine(capacity, {} if busy is None else busy, fair, served)
         self._reading = ReadProgress()
         self._reading.recount(self._line.full)
+        self._skipped = Exclusions([], [], [])
         self._contended: set[str] = set()
         self._taken: set[str] = set()
-        self._loaded: BusyGroups | None = None
         self._contenders: list[Contender] = []
         self._windows = 0
         self._requested_in_pass = 1
@@ -95,6 +96,23 @@ class Planner:
         if self._is_request_current():
             self._reading.advance(rows, ended, reached)
         self._take_in(rows)
+
+    def skip(self, names: Exclusions, front: Position) -> None:
+        """Record that the first read excludes these keys and groups, although their runs may be needed.
+
+        No run may lie at or before `front`. If the guess was wrong, the planner asks for the skipped runs.
+        """
+        self._skipped = names
+        self._reading.advance((), False, front)
+        full = self._line.full.keys
+        self._reading.leave_out(names._replace(keys=[key for key in names.keys if key not in full]))
+        self._ranking = None
+
+    def skip_rest(self, groups: Iterable[tuple[str, Position]]) -> None:
+        """Record that the first read excludes the runs of these groups after these positions."""
+        left_out = self._reading.left_out.groups
+        for group, position in groups:
+            left_out[group] = min(position, left_out.get(group, END))
 
     def read_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
         """Give the planner the runs that were read from one partition or limit key (`group`).
@@ -116,11 +134,8 @@ class Planner:
 
     def recount(self, capacity: FreeCapacity, busy: Mapping[str, int]) -> None:
         """Update the free capacity, and each group's number of runs in progress (`busy`)."""
-        line = self._line
-        if busy is not line.busy:
-            self._loaded = None
-        line.recount(capacity, busy)
-        self._reading.recount(line.full)
+        self._line.recount(capacity, busy)
+        self._reading.recount(self._line.full)
         self._ranking = None
 
     def taken(self, ids: Iterable[str]) -> None:
@@ -156,6 +171,12 @@ class Planner:
         """Whether the choice of runs is final, because reading more of the queue could not change it."""
         self._ranked()
         return self._is_final
+
+    @property
+    def is_filled_by_idle_groups(self) -> bool:
+        """Whether the plan is full and its last run had no load, so that one window can prove it final."""
+        ranking = self._ranked()
+        return ranking.is_full and bool(ranking.picks) and ranking.picks[-1][1] == 0
 
     def request_cursor(self) -> Position:
         """Return the queue position after which the caller should read the next batch of queued runs.
@@ -193,7 +214,7 @@ class Planner:
         self._ranked()
         self._requested_in_pass = self._reading.passes
         unread = self._reading.unread or {}
-        best = self._contenders[: max(self._line.capacity.slots, 1)]
+        best = self._contenders
         return [Seek(found.group, unread[found.group], self._depth(found, len(best))) for found in best]
 
     @property
@@ -202,6 +223,7 @@ class Planner:
         ranking = self._ranked()
         reading = self._reading
         unread = [group for group, position in (reading.unread or {}).items() if position != END]
+        unread += [LIMIT_KEY + key for key in self._skipped.keys] + self._skipped.groups
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
     def _is_request_current(self) -> bool:
@@ -225,16 +247,15 @@ class Planner:
         """
         if self._reading.unread is not None:
             self._lift_unsafe_exclusions(ranking)
-            self._contenders = bounds.contenders(ranking, self._reading.unread)
+            found = bounds.contenders(ranking, self._reading.unread)
+            self._contenders = list(islice(found, max(self._line.capacity.slots, 1)))
             return not self._contenders
         if not bounds.any_may_win(ranking, self._reading.cursor):
             must_reread = self._lift_unsafe_exclusions(ranking)
             if not must_reread:
                 return True
         if self._reading.passes < MAX_PASSES:
-            self._reading.leave_out(
-                bounds.safe_exclusions(ranking, self._reading.cursor, self._most_loaded())
-            )
+            self._reading.leave_out(bounds.safe_exclusions(ranking, self._reading.cursor))
         return False
 
     def _lift_unsafe_exclusions(self, ranking: Ranking) -> bool:
@@ -250,11 +271,6 @@ class Planner:
             unsafe = Exclusions([*left_out.keys], [*left_out.partitions], [*left_out.groups])
         self._reading.lift(unsafe)
         return True
-
-    def _most_loaded(self) -> BusyGroups:
-        if self._loaded is None:
-            self._loaded = BusyGroups.from_loads(self._line.loads)
-        return self._loaded
 
     def _depth(self, found: Contender, groups: int) -> int:
         """Return how many queued runs to read next from one partition or limit key (`found`)."""
