@@ -23,6 +23,7 @@ from tests.benchmarks.report import Report
 from tests.benchmarks.shapes import get_baseline
 
 TIMEOUT = 300  # seconds for one measurement
+BYTECODE = tempfile.TemporaryDirectory(prefix="breadth-")
 
 
 class Feature(NamedTuple):
@@ -32,12 +33,17 @@ class Feature(NamedTuple):
     sizes: tuple[int, int]
     counts: str  # what a size is the number of
     backend: str = "durable"
+    needs: str = ""  # a file of the package, which the commits without this feature lack
+    own_backend: str = "durable"
 
 
 DECLARED = (1, 1_000), "declared tasks"
 BACKLOG = (100, 2_000), "jobs"
 PAYLOAD = (1, 1_000), "kB"
 INSTANCES = (10, 1_000), "instances"
+STEPS = (3, 200), "steps"
+DESCENDANTS = (100, 10_000), "descendants"
+SAVING, CASCADING = "testing/saved_histories.py", "runs/descendants.py"
 FEATURES = {
     "check": Feature("check", *DECLARED, "immediate"),
     "worker": Feature("worker", *DECLARED, "django-tasks-db"),
@@ -57,6 +63,19 @@ FEATURES = {
     "instances": Feature("ids", *INSTANCES),
     "instances-in-step": Feature("ids", *INSTANCES),
     "instances-async": Feature("ids", *INSTANCES),
+    "observed-calls": Feature("calls", (100, 20_000), "calls"),
+    "observed-reads": Feature("reads", (10, 10_000), "rows"),
+    "observed-saves": Feature("saves", (10, 200), "rows"),
+    "observed-pool": Feature("pool", (10, 2_000), "futures"),
+    "arguments": Feature("checksum", *PAYLOAD),
+    "arguments-async": Feature("checksum", *PAYLOAD),
+    "drain-replay": Feature("no-replay", *STEPS),
+    "save-history": Feature("no-replay", *STEPS, needs=SAVING),
+    "saved-history": Feature("no-replay", *STEPS, needs=SAVING),
+    "replay-command": Feature("no-replay", *STEPS),
+    "descendants": Feature("by-ids", *DESCENDANTS, needs=CASCADING),
+    "descendants-command": Feature("by-ids", *DESCENDANTS, needs=CASCADING),
+    "descendants-admin": Feature("by-ids", *DESCENDANTS, needs=CASCADING, own_backend="durable-admin"),
 }
 
 
@@ -85,6 +104,8 @@ class Side(NamedTuple):
                 "BENCH_BACKEND": self.backend,
                 "BENCH_DATABASE": json.dumps(server | {"NAME": database}),
                 "DJANGO_SETTINGS_MODULE": "tests.benchmarks.breadth_project.settings",
+                "PYTHONDONTWRITEBYTECODE": "",  # Otherwise each process may have to compile Django.
+                "PYTHONPYCACHEPREFIX": BYTECODE.name,
                 "PYTHONPATH": os.pathsep.join(map(str, [self.source, ROOT])),
             }
             output = subprocess.check_output(
@@ -103,9 +124,12 @@ def run(quick: bool, only: Sequence[str], rounds: int, scale: float, against: Se
         earlier = get_baseline(against[0], Path(folder)).path if against else None
         for name in only or FEATURES:
             feature = FEATURES[name]
-            sides = {"ours": Side(name), "baseline": Side(feature.baseline, feature.backend)}
-            if earlier:
-                sides["commit"] = Side(name, source=earlier)
+            sides = {
+                "ours": Side(name, feature.own_backend),
+                "baseline": Side(feature.baseline, feature.backend),
+            }
+            if earlier and (earlier / "django_durable" / feature.needs).exists():
+                sides["commit"] = Side(name, feature.own_backend, earlier)
             for size in feature.sizes[: 1 if quick else 2]:
                 size = max(round(size * scale), 1)
                 ours, others = _compare(sides, size, 1 if quick else rounds)

@@ -4,7 +4,6 @@ The cases also run on earlier commits, so they use only the public API. Each one
 """
 
 import os
-import subprocess
 import sys
 import time
 from collections.abc import Callable
@@ -14,7 +13,6 @@ from statistics import median
 from typing import Any
 
 import django
-from django.conf import settings
 from django.db import connection, transaction
 from django.db.models import Max, Min
 from django.test import TestCase
@@ -24,27 +22,22 @@ django.setup()
 from django.contrib.auth.models import Group  # noqa: E402
 
 from tests.benchmarks.breadth_project import tasks  # noqa: E402
+from tests.benchmarks.breadth_project.timing import (  # noqa: E402
+    IS_DURABLE,
+    REPEATS,
+    WORKER,
+    build_dicts,
+    manage,
+    time_call,
+)
 
-IS_DURABLE = settings.BACKEND == "durable"
 if IS_DURABLE:
     from django_durable import send
     from django_durable.models import WorkflowStatus
     from django_durable.testing import drain
-    from tests.benchmarks.breadth_project import workflows
+    from tests.benchmarks.breadth_project import descendants, replays, rules, workflows
 
-REPEATS = 9  # of a case that is too short to be timed once
 SLOTS = 10  # the default of `run_queues`
-WORKER = ["run_queues", "--burst"] if IS_DURABLE else ["db_worker", "--batch", "--no-startup-delay"]
-
-
-def time_call(function: Callable[..., object], *args: object) -> float:
-    began = time.perf_counter()
-    function(*args)
-    return time.perf_counter() - began
-
-
-def manage(*arguments: str) -> None:
-    subprocess.run([sys.executable, "-m", "django", *arguments], stdout=sys.stderr, check=True)
 
 
 def time_command(command: list[str], declared: int) -> float:
@@ -138,11 +131,6 @@ def time_enqueue(payload: object) -> float:
     return median(time_call(tasks.succeed.enqueue, payload) for _ in range(REPEATS))
 
 
-def build_dicts(kilobytes: int) -> list[dict[str, Any]]:
-    """Return dicts that take about 50 bytes each as JSON."""
-    return [{"id": number, "sku": f"A-{number:06}", "tags": ["new", 1.5]} for number in range(kilobytes * 20)]
-
-
 def time_instances(job: Any, count: int) -> float:
     """Return a worker's time for each job that reads a field of this many rows."""
     groups = Group.objects.bulk_create(Group(name=f"group {number}") for number in range(count))
@@ -175,6 +163,8 @@ CASES: dict[str, Callable[[int], float]] = {
     "instances-in-step": lambda size: time_instances(workflows.read_in_step, size),
     "instances-async": lambda size: time_instances(workflows.read_async, size),
 }
+if IS_DURABLE:
+    CASES |= descendants.CASES | replays.CASES | rules.CASES
 
 if __name__ == "__main__":
     print(CASES[sys.argv[1]](int(sys.argv[2])) * 1000)

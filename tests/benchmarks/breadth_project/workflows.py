@@ -6,6 +6,7 @@ from django.contrib.auth.models import Group
 
 from django_durable import progress, recv, step, workflow
 from django_durable.tasks import TaskContext, task
+from tests.benchmarks.breadth_project import rules  # noqa: F401  # A worker needs its workflows too.
 from tests.benchmarks.breadth_project.tasks import query
 
 ATTEMPTS = 3
