@@ -9,11 +9,7 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
     SELECT c.waiter
     FROM conditions AS c
     WHERE CASE c.kind
-        WHEN 'message' THEN (
-            SELECT true FROM durable_message AS m
-            WHERE m.workflow_id = c.id AND m.topic = c.key AND m.consumed_step IS NULL
-            LIMIT 1
-        )
+        WHEN 'message' THEN (SELECT true {{awaited_message}})
         WHEN 'event' THEN (SELECT true FROM durable_event AS e WHERE e.workflow_id = c.id AND e.key = c.key)
         WHEN 'result' THEN (SELECT w.completed_at IS NULL {{run_by_id c.id}}) IS NOT TRUE
     END
