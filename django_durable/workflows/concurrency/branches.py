@@ -17,6 +17,7 @@ from django_durable.workflows.replay.numbering import Branch, TaskScope
 from django_durable.workflows.runtime.lines import DRIVERS, list_awaits
 from django_durable.workflows.state.stop import Stop
 
+MAX_QUEUED_CALLS = 100
 THREAD_WAITS = {"to_thread", "SyncToAsync.__call__"}
 # These waits can end without a durable call.
 OUTSIDE_WAITS = THREAD_WAITS | {"Lock.acquire", "Semaphore.acquire", "sleep"}
@@ -71,6 +72,7 @@ class Branches:
     check_end: Callable[[], None] = lambda: None  # ends the body if `stop` has a reason
     cancel_task: Callable[[asyncio.Task[Any]], object] = asyncio.Task.cancel
     watcher: Any = None  # the `Watcher` that polls while tasks await the results of other runs
+    thread_line: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(MAX_QUEUED_CALLS))
     background: set[asyncio.Task[None]] = field(default_factory=set)
     variables: Context | None = None  # the context variables of those background tasks
 

@@ -46,6 +46,7 @@ AFTER_FAILURE = (
 class WorkflowDriver(LoopDriver):
     def __init__(self, context: AsyncState) -> None:
         self._context = context
+        self.line = context.branches.thread_line
 
     def bind[**P, R](self, function: Callable[P, R]) -> Callable[P, R]:
         return function  # The run's threads already have its tenant.

@@ -22,7 +22,7 @@ import math
 import time
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import Context
 from dataclasses import dataclass, field
 from heapq import heappop, heappush
@@ -99,6 +99,21 @@ class Waiter:
         self.has_turn = True
         if self._woken is not None and not self._woken.done():
             self._woken.set_result(None)
+
+
+@dataclass(slots=True)
+class NewCall:
+    """Tracks the commits of a call. Thousands may be waiting, and a generator would take 700 bytes more."""
+
+    order: ResultOrder
+    numbers: Sequence[int]
+
+    def __enter__(self) -> None:
+        self.order.commits.begin_call(current_task(), self.numbers)
+
+    def __exit__(self, *_: object) -> None:
+        self.order.commits.end_call(self.numbers)
+        self.order.let_others_pass()
 
 
 class ResultOrder:
@@ -203,19 +218,12 @@ class ResultOrder:
             self._to_cancel.remove(index)
         self._drop(index)  # The call wasn't cancelled.
 
-    @contextmanager
-    def executing(self, numbers: Sequence[int]) -> Iterator[None]:
+    def executing(self, numbers: Sequence[int]) -> AbstractContextManager[None]:
         """Keep later results from overtaking that of the new call with these step numbers."""
         if not self._numbering.is_concurrent:
-            yield
-            return
+            return nullcontext()
         self._journal.order_commits(self.commits)
-        self.commits.begin_call(current_task(), numbers)
-        try:
-            yield
-        finally:
-            self.commits.end_call(numbers)
-            self.let_others_pass()
+        return NewCall(self, numbers)
 
     def let_others_pass(self) -> None:
         """Stop holding back later results for what the current task has recorded so far."""

@@ -1,8 +1,8 @@
 """Polls with a single query for all the runs whose results the asyncio tasks of one workflow are awaiting."""
 
 import asyncio
-from collections.abc import Callable, Sequence
-from concurrent.futures import Future
+import threading
+from collections.abc import Callable, Coroutine, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
@@ -27,8 +27,7 @@ from django_durable.workflows.runtime.threads import Cancellation, in_thread_to_
 class ResultCall:
     """A `result()` call that is waiting for another run to end.
 
-    The result is delivered through the future `value`, which can be cancelled only until the result starts
-    being recorded.
+    A workflow may have thousands of these, so they do without a thread-safe future and a shield.
     """
 
     number: int
@@ -36,7 +35,13 @@ class ResultCall:
     timeout: float | None
     until: float | None
     decode: Callable[[Checkpoint], Any]
-    value: Future[Any] = field(default_factory=Future)
+    released: asyncio.Future[None]  # Its caller awaits this.
+    outcome: tuple[Any, BaseException | None] | None = None  # a value or an error, once the call has one
+    _fate: threading.Lock = field(default_factory=threading.Lock)
+
+    def take(self) -> bool:
+        """Return whether this is the first attempt to either cancel the call or record its result."""
+        return self._fate.acquire(blocking=False)
 
 
 class Remaining(NamedTuple):
@@ -49,7 +54,7 @@ class Remaining(NamedTuple):
     statuses: Sequence[str]
 
 
-async def watch(context: AsyncState, request: AwaitResult) -> Any:
+def watch(context: AsyncState, request: AwaitResult) -> Coroutine[Any, Any, Any]:
     """Wait until the awaited run's result is recorded, and return it.
 
     Raise Suspended if the calling run is suspended first.
@@ -57,7 +62,8 @@ async def watch(context: AsyncState, request: AwaitResult) -> Any:
     branches = context.branches
     if branches.watcher is None:
         branches.watcher = Watcher(context)
-    return await branches.watcher.wait(ResultCall(*request))
+    watcher: Watcher = branches.watcher
+    return watcher.wait(ResultCall(*request, asyncio.Future()))
 
 
 class Watcher:
@@ -68,32 +74,35 @@ class Watcher:
 
     def __init__(self, context: AsyncState) -> None:
         self._context = context
-        self._callers: dict[ResultCall, asyncio.Future[None]] = {}  # Each future releases its caller.
+        self._callers: dict[ResultCall, None] = {}  # in the order of the calls
         self._has_changed = False  # whether a call has come or gone since the last poll began
         self._offered: Wait | None = None
         self._alarm: asyncio.Timeout | None = None
         self._task = asyncio.Task(self._run())  # The loop's task factory would make it a branch.
 
     async def wait(self, call: ResultCall) -> Any:
-        released = self._task.get_loop().create_future()
         self._note_change()
-        self._callers[call] = released
+        self._callers[call] = None
         if self._is_body_idle:
             self._wake()
         try:
-            await asyncio.shield(released)
+            await call.released
         except asyncio.CancelledError:
-            was_cancelled = call.value.cancel()
+            was_cancelled = call.take()
             if was_cancelled:
                 self._note_change()
                 self._remove(call)
                 if not self._callers:
                     self._task.cancel()
                     await wait_uncancellable([self._task])
-            else:
-                await wait_uncancellable([released])
+            elif call in self._callers:
+                call.released = asyncio.Future()
+                await wait_uncancellable([call.released])
             raise
-        return call.value.result()
+        value, error = call.outcome or (None, None)
+        if error is not None:
+            raise error
+        return value
 
     @property
     def _is_body_idle(self) -> bool:
@@ -105,9 +114,10 @@ class Watcher:
             await self._poll_until_done()
         except BaseException as error:
             for call in list(self._callers):
-                if not call.value.done():
+                call.take()
+                if call.outcome is None:
                     # A shared exception would collect the tracebacks of all branches.
-                    call.value.set_exception(Suspended(error.wait) if isinstance(error, Suspended) else error)
+                    call.outcome = None, Suspended(error.wait) if isinstance(error, Suspended) else error
                 self._release(call)
 
     async def _poll_until_done(self) -> None:
@@ -117,10 +127,11 @@ class Watcher:
             await self._wait_for_other_branches()
             calls = list(self._callers)
             cancellation = Cancellation()
-            remaining = await in_thread_to_completion(partial(_poll, context, calls), cancellation.note)
+            poll = partial(_poll, context, calls)
+            remaining = await in_thread_to_completion(poll, cancellation.note, context.branches.thread_line)
             cancellation.check()
             for call in calls:
-                if call.value.done() and call in self._callers:
+                if call.outcome is not None and call in self._callers:
                     self._release(call)
                     suspension_delay = SuspensionDelay(context)
             if not self._callers:
@@ -181,13 +192,14 @@ class Watcher:
             self._offered = None
 
     def _release(self, call: ResultCall) -> None:
-        released = self._remove(call)
-        released.set_result(None)
+        self._remove(call)
+        if not call.released.cancelled():
+            call.released.set_result(None)
 
-    def _remove(self, call: ResultCall) -> asyncio.Future[None]:
+    def _remove(self, call: ResultCall) -> None:
         if len(self._callers) == 1:
             self._context.branches.watcher = None
-        return self._callers.pop(call)
+        del self._callers[call]
 
 
 def _poll(context: AsyncState, calls: Sequence[ResultCall]) -> Remaining:
@@ -229,13 +241,13 @@ def _record_answers(context: AsyncState, answers: dict[ResultCall, RunResult | R
     """
     checkpoints = {}
     for call, answer in answers.items():
-        is_wanted = call.value.set_running_or_notify_cancel()
+        is_wanted = call.take()
         if is_wanted:
             checkpoints[call] = results.result_checkpoint(context, call.number, answer, call.run_id)
     results.record_in_batches(context, list(checkpoints.values()))
     for call, checkpoint in checkpoints.items():
         try:
-            call.value.set_result(call.decode(checkpoint))
+            call.outcome = call.decode(checkpoint), None
         except Exception as error:
             remember_outage(error, context.using)
-            call.value.set_exception(error)
+            call.outcome = None, error

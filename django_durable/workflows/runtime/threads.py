@@ -98,26 +98,33 @@ async def in_thread[R](work: Callable[[], R]) -> R:
 
 
 async def in_thread_to_completion(
-    work: Callable[[], Any], on_cancel: OnCancel, *, records_effect: bool = False
+    work: Callable[[], Any],
+    on_cancel: OnCancel,
+    line: asyncio.Semaphore | None = None,
+    *,
+    records_effect: bool = False,
 ) -> Any:
     """Run `work` on a thread and return its result.
 
     If cancelled while `work` is running, call `on_cancel` and let `work` finish. If it then succeeds, return
     its result. The caller decides whether to raise the cancellation.
 
+    Work waits in `line` before it joins the thread's own queue, where it takes several kilobytes more.
+
     `records_effect` means that `work` records a step that has succeeded. If the workflow function has raised,
     such work is executed even if it had yet to begin, because a retry would otherwise repeat the step.
     """
-    future: Future[Any] = Future()
+    future: Future[Any] | None = None
     try:
-        await _run(future, work)
+        async with line or nullcontext():
+            await _run(future := Future(), work)
     except asyncio.CancelledError as cancel:
-        was_cancelled = future.cancel()
+        was_cancelled = future is None or future.cancel()
         context = enclosing_workflow()
         if was_cancelled and not (records_effect and context and context.stop.has_raised):
             raise
         on_cancel(cancel)
-        if was_cancelled:
+        if future is None or was_cancelled:
             future = Future()
             await await_uncancellable(_run(future, work), on_cancel)
         await _wait_for_future(future)

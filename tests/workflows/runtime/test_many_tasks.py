@@ -1,0 +1,72 @@
+"""An async workflow may have many more asyncio tasks than its thread can serve at once."""
+
+import asyncio
+import tracemalloc
+
+import pytest
+
+from django_durable import Status, control, step, workflow
+from django_durable.models import Queue
+from django_durable.testing import drain
+
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+
+TASKS = 400
+
+
+def test_a_task_that_awaits_a_child_takes_little_memory():
+    @workflow(queue="unserved")
+    async def child(number):
+        return number
+
+    @workflow
+    async def parent(count):
+        await asyncio.gather(*map(child, range(count)))
+
+    def measure_peak(count):
+        run = parent.enqueue(count)
+        tracemalloc.start()
+        try:
+            drain("default")
+            return tracemalloc.get_traced_memory()[1]
+        finally:
+            tracemalloc.stop()
+            assert len(control.list_workflows(parent=run.id, limit=1000)) == count
+
+    Queue.objects.set("unserved")
+    measure_peak(1)  # This imports the code.
+    assert (measure_peak(2 * TASKS) - measure_peak(TASKS)) / TASKS < 11_000
+
+
+def test_all_children_start_although_the_first_fails():
+    @workflow
+    async def child(number):
+        return 1 / number
+
+    @workflow
+    async def parent():
+        await asyncio.gather(*map(child, range(TASKS)))
+
+    run = parent.enqueue()
+    drain()
+    assert run.status == Status.ERROR
+    assert len(control.list_workflows(parent=run.id, limit=1000)) == TASKS
+
+
+def test_a_step_that_is_cancelled_while_it_waits_for_the_thread_never_begins():
+    begun = []
+    note = step(name="note")(lambda number: begun.append(number))
+
+    @workflow
+    async def many():
+        tasks = [asyncio.create_task(note.acall(number)) for number in range(TASKS)]
+        await asyncio.sleep(0)
+        for task in tasks[-100::2]:
+            task.cancel()
+        await asyncio.wait(tasks)
+        return sum(task.cancelled() for task in tasks)
+
+    run = many.enqueue()
+    drain()
+    assert run.result(0) == 50
+    assert sorted(begun) == [*range(TASKS - 100), *range(TASKS - 99, TASKS, 2)]
