@@ -16,7 +16,15 @@ from datetime import date
 from functools import cached_property, partial
 from inspect import getattr_static
 from random import Random, SystemRandom
-from types import BuiltinFunctionType, CodeType, FrameType, FunctionType, MethodType
+from types import (
+    BuiltinFunctionType,
+    CodeType,
+    FrameType,
+    FunctionType,
+    MethodDescriptorType,
+    MethodType,
+    ModuleType,
+)
 from typing import Any
 
 from django.utils import timezone
@@ -54,6 +62,16 @@ DEFAULTS_TO_NOW = {
     "time:asctime": 0,
     "time:strftime": 1,
 }
+CLOCK_METHODS = ("now", "utcnow", "today")
+# The names of all the callables for which `_find_effect()` looks at the arguments
+DEPENDS_ON_ARGUMENTS = {
+    *CLOCK_METHODS,
+    *(each.removeprefix("time:") for each in DEFAULTS_TO_NOW),
+    "Random",
+    "hash",
+    "open",
+}
+MAX_HARMLESS = 1000
 
 
 def watch(seal: FullSeal, called: Any) -> None:
@@ -103,7 +121,9 @@ def _list_implicit_methods(kind: type) -> Iterator[FunctionType]:
 
 
 def _check_call(code: CodeType, offset: int, called: Any, first: Any) -> None:
-    if (seal := find_seal()) is not None and id(code) in seal.watched:
+    if (seal := find_seal()) is None or id(code) not in seal.watched:
+        return
+    if id(called) not in seal.harmless or issubclass(type(first), Random):
         _check(seal, called, first, Call(sys._getframe(1), offset))
 
 
@@ -115,7 +135,20 @@ def _check(seal: FullSeal, called: Any, first: Any, call: Call | None) -> None:
         called, first = called.__func__, called.__self__
     if (effect := _find_effect(called, first, call)) is not None:
         effect.refuse(seal)
+    elif len(seal.harmless) < MAX_HARMLESS and _is_always_harmless(called):
+        seal.harmless[id(called)] = called
     watch(seal, called)
+
+
+def _is_always_harmless(called: Any) -> bool:
+    """Return whether a callable that has passed will pass with any arguments, and is worth remembering."""
+    kind = type(called)
+    if kind is BuiltinFunctionType and type(called.__self__) is not ModuleType:
+        return False  # It is bound anew for each call.
+    is_plain = (
+        kind is type or kind is FunctionType or kind is BuiltinFunctionType or kind is MethodDescriptorType
+    )
+    return is_plain and called.__name__ not in DEPENDS_ON_ARGUMENTS and "<locals>" not in called.__qualname__
 
 
 def _find_effect(called: Any, first: Any, call: Call | None) -> Effect | None:
@@ -127,7 +160,7 @@ def _find_effect(called: Any, first: Any, call: Call | None) -> Effect | None:
     if type(called) not in (BuiltinFunctionType, FunctionType):
         return None
     owner: Any = called.__self__ if type(called) is BuiltinFunctionType else first
-    if called.__name__ in ("now", "utcnow", "today") and issubclass(type(owner), type):
+    if called.__name__ in CLOCK_METHODS and issubclass(type(owner), type):
         return CLOCK if issubclass(owner, date) else None
     if compat.is_shared_generator(owner) or type(owner) is SystemRandom:
         return CHANCE

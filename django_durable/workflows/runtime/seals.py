@@ -54,6 +54,7 @@ class FullSeal(DatabaseSeal):
         self.is_closed = False  # A thread or an asyncio task that outlives the function is free.
         self.watched: dict[int, CodeType] = {}  # by id, the code whose calls are checked
         self.classes: dict[int, type] = {}  # by id, those whose methods have been looked at
+        self.harmless: dict[int, object] = {}  # by id, the callables that needn't be checked again
 
     def watch(self, code: CodeType) -> None:
         if id(code) not in self.watched:
