@@ -7,15 +7,16 @@ None, and isn't evaluated. A model instance is written as its label and key.
 Hashes of these texts are stored, so the form of a value must never change.
 """
 
+import marshal
 from collections import deque
 from collections.abc import Callable, Collection, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import MISSING, dataclass, fields
 from datetime import UTC, date, datetime, time, timedelta
 from decimal import MAX_EMAX, MAX_PREC, MIN_EMIN, Context, Decimal
 from enum import Enum
 from functools import partial
 from hashlib import sha256
-from itertools import chain
 from pathlib import PurePath
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -46,6 +47,8 @@ PLAIN_FACTORIES = (None, list, dict, set, tuple, frozenset, frozendict)
 EXACT = Context(prec=MAX_PREC, Emax=MAX_EMAX, Emin=MIN_EMIN, traps=[])
 NEEDS_FIELDS = object()  # stands for a pydantic factory that takes the other fields
 
+type KnownTexts = dict[int, dict[bytes, str]]  # the latest text, by the id and the checksum of its value
+
 
 class Field(NamedTuple):
     name: str
@@ -58,7 +61,7 @@ class Container:
     """A value with members, which `CanonicalWriter` has yet to write."""
 
     arrangement: str
-    members: list[Any]
+    members: list[Any]  # For pairs, the keys are followed by the values.
 
 
 class CanonicalWriter:
@@ -73,10 +76,28 @@ class CanonicalWriter:
     ) -> None:
         self.fields: dict[str, list[str]] = {}  # by the name of their class
         self.is_complete = True  # whether every value was data
+        self._is_plain = True  # whether a value had only plain data, and no huge text or shared part
         self._is_own_class = is_own_class
         self._earlier = earlier
         self._written: dict[int, tuple[str, Any]] = {}  # by id, with the value, so that its id isn't reused
         self._records: dict[int, tuple[list[Field], bool]] = {}  # by the id of their class
+
+    def write_once(self, value: Any, known: KnownTexts) -> str:
+        """Like `write()`, but a list or a dict of plain data that is in `known` needs only a checksum."""
+        if type(value) is not list and type(value) is not dict:
+            return self.write(value)
+        checksum = b""
+        if id(value) in known:
+            with suppress(ValueError):  # It now has other objects.
+                checksum = sha256(marshal.dumps(value)).digest()
+            if checksum and (text := known[id(value)].get(checksum)):
+                self._written[id(value)] = text, value
+                return text
+        self._is_plain = True
+        text = self.write(value)
+        if self._is_plain:
+            known[id(value)] = {checksum: text}
+        return text
 
     def write(self, value: Any) -> str:
         """Return the text of a value.
@@ -93,17 +114,19 @@ class CanonicalWriter:
                 if kind is str and len(member) <= LONGEST_TEXT:
                     texts.append(ascii(member))
                 elif member is None or (kind is int and abs(member) < LARGEST_INTEGER):
-                    texts.append(str(member))
+                    texts.append(f"{member}")
                 elif kind is float or kind is bool:
                     # The last digit of a sum depends on its order. Adding zero removes the sign of -0.0.
                     texts.append(f"{member + 0.0:.0f}" if member % 1 == 0 else f"{member + 0.0:.15g}")
                 elif id(member) in written:
                     texts.append(written[id(member)][0])
+                    self._is_plain = False
                 else:
                     # A metaclass can make its classes unhashable.
                     if arrangement := ARRANGEMENTS.get(kind) if type(kind) is type else None:
                         # Copy the members, because a step on another thread may be changing them.
-                        inner = [*chain(*member.copy().items())] if arrangement == PAIRS else [*member]
+                        copied = member.copy() if arrangement == PAIRS else None
+                        inner = [*member] if copied is None else [*copied, *copied.values()]
                     elif isinstance(found := self._take_apart(member), Container):
                         arrangement, inner = found.arrangement, found.members
                     else:
@@ -120,7 +143,7 @@ class CanonicalWriter:
                 parts = texts
                 members, texts, arrangement, member = outer.pop()
                 if arrangement == PAIRS:
-                    parts = [*map(PAIRS.join, zip(parts[::2], parts[1::2], strict=True))]
+                    parts = [*map(PAIRS.join, zip(parts, parts[len(parts) // 2 :], strict=False))]
                 text = f"{arrangement}{','.join(parts if arrangement == IN_ORDER else sorted(parts))}]"
                 if len(text) > LONGEST_TEXT:
                     text = sha256(text.encode()).hexdigest()
@@ -130,6 +153,7 @@ class CanonicalWriter:
     def _take_apart(self, value: Any) -> Container | str:
         """Return the text or the members of a value that isn't plain data."""
         kind: Any = type(value)
+        self._is_plain &= kind is str and len(value) < PART
         if id(kind) in self._records:
             return self._take_record_apart(value)
         if kind is Reference:
@@ -176,7 +200,7 @@ class CanonicalWriter:
             self._restore_fields(record, values, earlier)
         if has_fields_set:
             values |= record.__pydantic_extra__ or {}
-        return Container(PAIRS, [*chain(*values.items())])
+        return Container(PAIRS, [*values, *values.values()])
 
     def _find_earlier_fields(self, name: str, fields: Collection[str]) -> list[str] | None:
         if name in self._earlier:

@@ -68,6 +68,7 @@ FEATURES = {
     "observed-saves": Feature("saves", (10, 200), "rows"),
     "observed-pool": Feature("pool", (10, 2_000), "futures"),
     "arguments": Feature("checksum", *PAYLOAD),
+    "arguments-again": Feature("checksum", *PAYLOAD),
     "arguments-async": Feature("checksum", *PAYLOAD),
     "drain-replay": Feature("no-replay", *STEPS),
     "save-history": Feature("no-replay", *STEPS, needs=SAVING),

@@ -12,6 +12,7 @@ from django_durable.payloads.outlines import DICTS, SCALARS
 from django_durable.payloads.pydantic_models import list_data_fields
 
 COLLECTIONS = (list, set, deque, *DICTS)
+SCALAR_IDS = frozenset(map(id, SCALARS))  # A metaclass can make its classes unhashable.
 
 
 class Containers:
@@ -23,7 +24,7 @@ class Containers:
         todo, seen = [*values], set()
         for value in todo:
             kind = type(value)  # isinstance() would see through a lazy object.
-            if _is_scalar(kind) or id(value) in seen:
+            if id(kind) in SCALAR_IDS or id(value) in seen:
                 continue
             seen.add(id(value))
             todo += (members := _list_members(value))
@@ -40,13 +41,21 @@ class Containers:
             other._shared.add(key)
 
     def list_changed(self) -> list[Any]:
-        return [each for each, members in self._members.values() if _has_changed(each, members)]
+        return [each for each, members in self._list_touched() if _has_changed(each, members)]
 
     def restore(self) -> None:
         """Put the members back. Leave unchanged containers alone, since other steps may be reading them."""
-        for container, members in self._members.values():
-            if id(container) not in self._shared and not _are_same(_list_members(container), members):
+        for container, members in self._list_touched():
+            if id(container) not in self._shared:
                 _replace_members(container, members)
+
+    def _list_touched(self) -> list[tuple[Any, list[Any]]]:
+        """Return the containers that now hold other objects, each with its earlier members."""
+        return [
+            (each, before)
+            for each, before in self._members.values()
+            if len(now := _list_members(each)) != len(before) or not all(map(is_, now, before, strict=False))
+        ]
 
 
 def copy_containers[T](value: T) -> T:
@@ -56,7 +65,7 @@ def copy_containers[T](value: T) -> T:
 
     def replace(each: Any) -> Any:
         kind = type(each)
-        if _is_scalar(kind):
+        if id(kind) in SCALAR_IDS:
             return each
         if id(each) not in copies:
             if kind in COLLECTIONS or (_list_fields(kind) and not _is_frozen(kind)):
@@ -70,17 +79,25 @@ def copy_containers[T](value: T) -> T:
 
     result: T = replace(value)
     for container in unfilled:
-        if type(container) is not set:
-            _replace_members(container, [*map(replace, _list_members(container))])
+        if type(container) is dict:  # This common case needs no new dict.
+            for key, each in container.items():
+                if id(type(each)) not in SCALAR_IDS:
+                    container[key] = replace(each)
+        elif type(container) is not set:
+            members = _list_members(container)
+            if not SCALAR_IDS.issuperset(map(id, map(type, members))):
+                _replace_members(container, [*map(replace, members)])
     return result
 
 
 def _list_members(value: Any) -> list[Any]:
     """Return the members of a container. Those of a dict are its keys, followed by its values."""
     kind = type(value)
+    if kind is list or kind is tuple:
+        return [*value]
     if kind in DICTS or kind is frozendict:
         return [*value, *value.values()]
-    if kind in COLLECTIONS or kind is tuple or is_namedtuple(kind):
+    if kind in COLLECTIONS or is_namedtuple(kind):
         return [*value]
     return [getattr(value, name, MISSING) for name in _list_fields(kind)]
 
@@ -114,8 +131,6 @@ def _to_dict(members: list[Any]) -> dict[Any, Any]:
 
 def _has_changed(container: Any, before: list[Any]) -> bool:
     now = _list_members(container)
-    if _are_same(now, before):
-        return False
     if type(container) is set:
         return bool(container != set(before))
     if type(container) is defaultdict:  # Merely reading a missing key adds it.
@@ -124,24 +139,16 @@ def _has_changed(container: Any, before: list[Any]) -> bool:
     return len(now) != len(before) or not all(map(is_equal, now, before, strict=True))
 
 
-def _are_same(now: list[Any], before: list[Any]) -> bool:
-    return len(now) == len(before) and all(map(is_, now, before, strict=True))
-
-
 def is_equal(one: Any, other: Any) -> bool:
     """Return whether two values are the same object, or are data of one type with the same contents."""
     if one is other:
         return True
     kind = type(one)
-    is_data = _is_scalar(kind) or kind is tuple or kind in COLLECTIONS or _list_fields(kind)
+    is_data = id(kind) in SCALAR_IDS or kind is tuple or kind in COLLECTIONS or _list_fields(kind)
     try:
         return bool(is_data and kind is type(other) and one == other)
     except RecursionError, TypeError, ValueError:  # It contains itself, or something like an array.
         return False
-
-
-def _is_scalar(kind: type) -> bool:
-    return type(kind) is type and kind in SCALARS  # A metaclass can make its classes unhashable.
 
 
 def _list_fields(kind: type) -> tuple[str, ...]:

@@ -79,15 +79,21 @@ async def count_items_async(items: list[Any]) -> int:
 
 @workflow
 def pass_items(kilobytes: int) -> float:
+    items = build_dicts(kilobytes)
+    return median(time_call(count_items, [*items, number]) for number in range(REPEATS))
+
+
+@workflow
+def pass_same_items(kilobytes: int) -> float:
     return time_repeats(count_items, build_dicts(kilobytes))
 
 
 @workflow
 async def pass_items_async(kilobytes: int) -> float:
     items, seconds = build_dicts(kilobytes), []
-    for _ in range(REPEATS):
+    for number in range(REPEATS):
         began = time.perf_counter()
-        await count_items_async(items)
+        await count_items_async([*items, number])
         seconds.append(time.perf_counter() - began)
     return median(seconds)
 
@@ -121,6 +127,7 @@ CASES: dict[str, Callable[[int], float]] = {
     "observed-pool": partial(time_work, use_pool, work_in_step),
     "pool": partial(time_work, use_pool, None),
     "arguments": partial(time_job, pass_items),
+    "arguments-again": partial(time_job, pass_same_items),
     "arguments-async": partial(time_job, pass_items_async),
     "checksum": partial(time_job, pass_checksum),
 }
