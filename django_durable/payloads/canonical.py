@@ -47,13 +47,19 @@ PLAIN_FACTORIES = (None, list, dict, set, tuple, frozenset, frozendict)
 EXACT = Context(prec=MAX_PREC, Emax=MAX_EMAX, Emin=MIN_EMIN, traps=[])
 NEEDS_FIELDS = object()  # stands for a pydantic factory that takes the other fields
 
-type KnownTexts = dict[int, dict[bytes, str]]  # the latest text, by the id and the checksum of its value
-
 
 class Field(NamedTuple):
     name: str
     default: Any = MISSING
     factory: Any = None
+
+
+class Known(NamedTuple):
+    """What an earlier call has written for an argument."""
+
+    text: str = ""
+    checksum: bytes = b""
+    is_repeated: bool = False
 
 
 @dataclass(slots=True)
@@ -82,21 +88,23 @@ class CanonicalWriter:
         self._written: dict[int, tuple[str, Any]] = {}  # by id, with the value, so that its id isn't reused
         self._records: dict[int, tuple[list[Field], bool]] = {}  # by the id of their class
 
-    def write_once(self, value: Any, known: KnownTexts) -> str:
-        """Like `write()`, but a list or a dict of plain data that is in `known` needs only a checksum."""
+    def write_argument(self, value: Any, known: dict[int, Known]) -> str:
+        """Like `write()`, but plain data that is passed again and again needs only a quick checksum.
+
+        `known` is by id, which only suggests that a value is the same.
+        """
         if type(value) is not list and type(value) is not dict:
             return self.write(value)
-        checksum = b""
-        if id(value) in known:
+        earlier, checksum = known.get(id(value), Known()), b""
+        if earlier.is_repeated:
             with suppress(ValueError):  # It now has other objects.
                 checksum = sha256(marshal.dumps(value)).digest()
-            if checksum and (text := known[id(value)].get(checksum)):
-                self._written[id(value)] = text, value
-                return text
+        if checksum and checksum == earlier.checksum:
+            self._written[id(value)] = earlier.text, value
+            return earlier.text
         self._is_plain = True
         text = self.write(value)
-        if self._is_plain:
-            known[id(value)] = {checksum: text}
+        known[id(value)] = Known(text, checksum, is_repeated=self._is_plain and text == earlier.text)
         return text
 
     def write(self, value: Any) -> str:

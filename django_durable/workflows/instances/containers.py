@@ -4,6 +4,7 @@ import copy
 from collections import defaultdict, deque
 from collections.abc import Iterable
 from dataclasses import MISSING
+from itertools import chain
 from operator import is_
 from typing import Any
 
@@ -19,24 +20,34 @@ class Containers:
     """Remembers what is in the containers among these values, however deeply nested."""
 
     def __init__(self, values: Iterable[Any]) -> None:
-        self._members: dict[int, tuple[Any, list[Any]]] = {}  # each container and its members, by id
         self._shared: set[int] = set()
-        todo, seen = [*values], set()
-        for value in todo:
-            kind = type(value)  # isinstance() would see through a lazy object.
-            if id(kind) in SCALAR_IDS or id(value) in seen:
-                continue
-            seen.add(id(value))
-            todo += (members := _list_members(value))
-            if kind in COLLECTIONS or _list_fields(kind):
-                self._members[id(value)] = value, members
+        self._found: dict[int, Any] = {}  # all values but scalars, by id
+        # A large argument consists mostly of lists and dicts, so those are handled in bulk.
+        self._plain: list[Any] = []
+        self._copies: list[Any] = []
+        self._others: list[tuple[Any, list[Any]]] = []  # each with its members
+        found = self._found
+        while level := {id(each): each for each in _skip_scalars(values) if id(each) not in found}:
+            found |= level
+            values, copies = [], []
+            for each in level.values():
+                kind = type(each)  # isinstance() would see through a lazy object.
+                if kind is list or kind is dict:
+                    self._plain.append(each)
+                    copies.append(each.copy())
+                else:
+                    values += (members := _list_members(each))
+                    if kind in COLLECTIONS or _list_fields(kind):
+                        self._others.append((each, members))
+            values += _flatten(copies)
+            self._copies += copies
 
     def __contains__(self, value: object) -> bool:
-        return id(value) in self._members
+        return id(value) in self._found
 
     def forget_shared(self, other: Containers) -> None:
         """Make both leave alone the containers that they have in common."""
-        for key in self._members.keys() & other._members.keys():
+        for key in self._found.keys() & other._found.keys():
             self._shared.add(key)
             other._shared.add(key)
 
@@ -51,9 +62,15 @@ class Containers:
 
     def _list_touched(self) -> list[tuple[Any, list[Any]]]:
         """Return the containers that now hold other objects, each with its earlier members."""
+        plain, copies, candidates = self._plain, self._copies, self._others
+        is_same = [*map(len, plain)] == [*map(len, copies)] and all(
+            map(is_, _flatten(plain), _flatten(copies), strict=False)
+        )
+        if not is_same:
+            candidates = [*zip(plain, map(_list_members, copies), strict=True), *candidates]
         return [
             (each, before)
-            for each, before in self._members.values()
+            for each, before in candidates
             if len(now := _list_members(each)) != len(before) or not all(map(is_, now, before, strict=False))
         ]
 
@@ -83,11 +100,23 @@ def copy_containers[T](value: T) -> T:
             for key, each in container.items():
                 if id(type(each)) not in SCALAR_IDS:
                     container[key] = replace(each)
-        elif type(container) is not set:
-            members = _list_members(container)
-            if not SCALAR_IDS.issuperset(map(id, map(type, members))):
-                _replace_members(container, [*map(replace, members)])
+        elif type(container) is not set and _skip_scalars(members := _list_members(container)):
+            _replace_members(container, [*map(replace, members)])
     return result
+
+
+def _skip_scalars(values: Iterable[Any]) -> list[Any]:
+    return [
+        each
+        for each in values
+        if (kind := type(each)) is not str and kind is not int and id(kind) not in SCALAR_IDS
+    ]
+
+
+def _flatten(plain: list[Any]) -> list[Any]:
+    """Return the members of all these lists and dicts."""
+    dicts = [each for each in plain if type(each) is dict]
+    return [*chain.from_iterable(plain), *chain.from_iterable(map(dict.values, dicts))]
 
 
 def _list_members(value: Any) -> list[Any]:

@@ -85,7 +85,8 @@ def pass_items(kilobytes: int) -> float:
 
 @workflow
 def pass_same_items(kilobytes: int) -> float:
-    return time_repeats(count_items, build_dicts(kilobytes))
+    items = build_dicts(kilobytes)
+    return median(time_call(count_items, items) for _ in range(2 * REPEATS))
 
 
 @workflow

@@ -5,6 +5,7 @@ from functools import partial
 import pytest
 
 from django_durable import control, recv, step
+from django_durable.exceptions import UnsavedChanges
 from django_durable.payloads import canonical
 from django_durable.testing import drain
 from tests.support.stopped_runs import deploy
@@ -47,7 +48,7 @@ def test_a_replay_does_not_hash_the_same_data_for_each_call(monkeypatch):
 def test_a_change_in_a_list_that_earlier_calls_have_passed_is_noticed():
     def quote_again(tag):
         prices = build_prices()
-        for _ in range(3):
+        for _ in range(5):
             quote(prices)
         prices[150]["tags"][2] = tag
         quote(prices)
@@ -64,10 +65,25 @@ def test_a_call_is_compared_in_the_same_way_whatever_an_earlier_call_has_passed(
         if kind == "cycle":
             prices[0]["all"] = prices
         ignore = step(name="ignore", ignore_changes=[] if is_repeated else ["value"])(lambda value: None)
-        for _ in range(3):
+        for _ in range(5):
             ignore(prices)
         quote(prices, prices[0])
 
     run = begin(partial(quote_again, is_repeated=True))
     deploy(lambda: [quote_again(is_repeated=False), recv()])
     assert control.replay(run).fits
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        lambda prices: prices[150]["tags"].reverse(),
+        lambda prices: prices[150].update(price=prices[150].pop("tags")),
+        lambda prices: prices[151]["tags"].insert(0, prices[150]["tags"].pop()),
+    ],
+    ids=["order", "key", "neighbour"],
+)
+def test_a_step_is_refused_if_it_only_moves_members_within_a_large_argument(change):
+    deploy(lambda: step(name="move")(change)(build_prices())).enqueue()
+    with pytest.raises(UnsavedChanges):
+        drain(raise_errors=True)
