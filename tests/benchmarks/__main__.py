@@ -112,7 +112,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument(
         "--rounds",
         type=int,
-        default=3,
+        default=5,
         help="breadth, celery, ordinary and shapes only: report the median of this many",
     )
     parser.add_argument(

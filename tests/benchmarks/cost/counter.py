@@ -1,5 +1,6 @@
 """Counts the calls of Python functions in a process. Resuming a generator counts, but calling C doesn't."""
 
+import atexit
 import sys
 import threading
 from collections import defaultdict
@@ -11,6 +12,7 @@ def start() -> None:
     """Count on this thread, and on all that start later."""
     threading.setprofile(_count)
     sys.setprofile(_count)
+    atexit.register(sys.setprofile, None)  # Python clears this module before its last calls.
 
 
 def read() -> int:
