@@ -72,9 +72,17 @@ class Branches:
     check_end: Callable[[], None] = lambda: None  # ends the body if `stop` has a reason
     cancel_task: Callable[[asyncio.Task[Any]], object] = asyncio.Task.cancel
     watcher: Any = None  # the `Watcher` that polls while tasks await the results of other runs
-    thread_line: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(MAX_QUEUED_CALLS))
+    thread_lines: dict[int, asyncio.Semaphore] = field(default_factory=dict)  # by the id of an executor
     background: set[asyncio.Task[None]] = field(default_factory=set)
     variables: Context | None = None  # the context variables of those background tasks
+
+    def get_thread_line(self) -> asyncio.Semaphore:
+        """Return the line in which the current task's calls wait for their thread."""
+        # Code under async_to_sync() needs a line of its own. It has the thread that the others wait for.
+        key = id(compat.get_parent_executor())
+        if key not in self.thread_lines:
+            self.thread_lines[key] = asyncio.Semaphore(MAX_QUEUED_CALLS)
+        return self.thread_lines[key]
 
     def start_background(self, work: Coroutine[Any, Any, None]) -> None:
         """Start a task for a query that no call awaits. If it fails, the workflow function is stopped."""

@@ -46,7 +46,9 @@ AFTER_FAILURE = (
 class WorkflowDriver(LoopDriver):
     def __init__(self, context: AsyncState) -> None:
         self._context = context
-        self.line = context.branches.thread_line
+
+    def get_line(self) -> asyncio.Semaphore:
+        return self._context.branches.get_thread_line()
 
     def bind[**P, R](self, function: Callable[P, R]) -> Callable[P, R]:
         return function  # The run's threads already have its tenant.

@@ -127,8 +127,8 @@ class Watcher:
             await self._wait_for_other_branches()
             calls = list(self._callers)
             cancellation = Cancellation()
-            poll = partial(_poll, context, calls)
-            remaining = await in_thread_to_completion(poll, cancellation.note, context.branches.thread_line)
+            line = context.branches.get_thread_line()
+            remaining = await in_thread_to_completion(partial(_poll, context, calls), cancellation.note, line)
             cancellation.check()
             for call in calls:
                 if call.outcome is not None and call in self._callers:

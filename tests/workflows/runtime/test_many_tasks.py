@@ -1,9 +1,11 @@
 """An async workflow may have many more asyncio tasks than its thread can serve at once."""
 
 import asyncio
+import threading
 import tracemalloc
 
 import pytest
+from asgiref.sync import async_to_sync, sync_to_async
 
 from django_durable import Status, control, step, workflow
 from django_durable.models import Queue
@@ -70,3 +72,27 @@ def test_a_step_that_is_cancelled_while_it_waits_for_the_thread_never_begins():
     drain()
     assert run.result(0) == 50
     assert sorted(begun) == [*range(TASKS - 100), *range(TASKS - 99, TASKS, 2)]
+
+
+def test_a_helper_on_the_thread_can_await_a_step_while_many_others_wait_for_that_thread():
+    double = step(name="double")(lambda number: 2 * number)
+    are_waiting = threading.Event()
+
+    async def call_step():
+        async with asyncio.timeout(30):
+            return await double.acall(1)
+
+    def helper():
+        are_waiting.wait(30)
+        return async_to_sync(call_step)()
+
+    @workflow
+    async def many():
+        results = asyncio.gather(sync_to_async(helper)(), *map(double.acall, range(TASKS)))
+        await asyncio.sleep(0)
+        are_waiting.set()
+        return await results
+
+    run = many.enqueue()
+    drain(raise_errors=True)
+    assert run.result(0) == [2, *range(0, 2 * TASKS, 2)]
