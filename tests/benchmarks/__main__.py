@@ -30,14 +30,15 @@ BENCHMARKS = (
     "sleepers",
     "workflows",
 )
-# These count buffers or bytes in tables that they have put in a certain state.
-WITHOUT_AUTOVACUUM = ("claim", "cost", "growth", "pinned")
+# These measure tables that they have put in a certain state.
+WITHOUT_AUTOVACUUM = ("claim", "cost", "growth", "ordinary", "pinned")
 ACCEPT_ROUND_TRIP = ("celery", "enqueue", "ordinary", "shapes")
 ROOT = Path(__file__).resolve().parents[2]
 
 
 def main() -> None:
     given = arguments()
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # A worker would compile modules while it is timed.
     sys.path.insert(0, str(ROOT / "example_project"))
     from tests.benchmarks import distance, server
 

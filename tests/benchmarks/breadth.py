@@ -23,7 +23,6 @@ from tests.benchmarks.report import Report
 from tests.benchmarks.shapes import get_baseline
 
 TIMEOUT = 300  # seconds for one measurement
-BYTECODE = tempfile.TemporaryDirectory(prefix="breadth-")
 
 
 class Feature(NamedTuple):
@@ -105,8 +104,6 @@ class Side(NamedTuple):
                 "BENCH_BACKEND": self.backend,
                 "BENCH_DATABASE": json.dumps(server | {"NAME": database}),
                 "DJANGO_SETTINGS_MODULE": "tests.benchmarks.breadth_project.settings",
-                "PYTHONDONTWRITEBYTECODE": "",  # Otherwise each process may have to compile Django.
-                "PYTHONPYCACHEPREFIX": BYTECODE.name,
                 "PYTHONPATH": os.pathsep.join(map(str, [self.source, ROOT])),
             }
             output = subprocess.check_output(

@@ -38,7 +38,7 @@ LOADS = (
     "delay",  # delay() from one thread
     "get",  # delay().get() on an idle worker
 )
-ROUND = 2.0  # seconds, including those in which its tasks are sent
+ROUND = 1.5  # seconds, including those in which its tasks are sent
 COUNT_CONNECTIONS = """
 SELECT count(*) FROM pg_stat_activity
 WHERE datname = %s AND backend_type = 'client backend' AND application_name <> 'client'

@@ -1,7 +1,7 @@
 """Compares the sides of a benchmark on a machine whose speed drifts.
 
 The sides take turns in short rounds, and each ratio is taken within one round. The range of those ratios
-shows the noise. CPU times vary less than rates, because they leave out the waits for the disk and for a core.
+shows the noise, and their geometric mean is the result. Its error shrinks with the square root of the rounds.
 """
 
 import os
@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from statistics import median
+from statistics import geometric_mean, median
 
 import psutil
 import psycopg
@@ -33,15 +33,15 @@ def alternate[S](sides: Iterable[S], rounds: int, measure: Callable[[S], Result]
 
 
 def compare(report: Report, ours: list[Result], theirs: list[Result] | None, **labels: object) -> None:
-    """Add a row for each measure, with both medians, and the median and range of ours divided by theirs."""
+    """Add a row for each measure, with both medians, and the mean and range of ours divided by theirs."""
     for measure in ours[0]:
         values = [result[measure] for result in ours]
         row = {**labels, "measure": measure, "value": _round(median(values))}
         if theirs is not None:
             others = [result[measure] for result in theirs]
             row["other"] = _round(median(others))
-            if ratios := [value / other for value, other in zip(values, others, strict=True) if other]:
-                row["ratio"] = round(median(ratios), 2)
+            if ratios := [one / other for one, other in zip(values, others, strict=True) if one and other]:
+                row["ratio"] = round(geometric_mean(ratios), 2)
                 row["range"] = f"{min(ratios):.2f} to {max(ratios):.2f}"
         report.add_row(row)
 

@@ -4,6 +4,7 @@ Each measurement gets a new process (`side`) and a new copy of an empty database
 checkout and the baselines take turns; see `comparison`.
 """
 
+import compileall
 import io
 import json
 import os
@@ -118,4 +119,5 @@ def get_baseline(name: str, folder: Path) -> Side:
         sys.exit(f"--against takes dbos, pgqueuer or a commit, got {name!r}. {git.stderr.decode().strip()}")
     with zipfile.ZipFile(io.BytesIO(git.stdout)) as archive:
         archive.extractall(folder)
+    compileall.compile_dir(folder, quiet=1)
     return Side(name, "durable", folder, folder.name)

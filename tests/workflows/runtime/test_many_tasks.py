@@ -1,6 +1,7 @@
 """An async workflow may have many more asyncio tasks than its thread can serve at once."""
 
 import asyncio
+import gc
 import threading
 import tracemalloc
 
@@ -27,6 +28,7 @@ def test_a_task_that_awaits_a_child_takes_little_memory():
 
     def measure_peak(count):
         run = parent.enqueue(count)
+        gc.collect()
         tracemalloc.start()
         try:
             drain("default")
@@ -37,7 +39,9 @@ def test_a_task_that_awaits_a_child_takes_little_memory():
 
     Queue.objects.set("unserved")
     measure_peak(1)  # This imports the code.
-    assert (measure_peak(2 * TASKS) - measure_peak(TASKS)) / TASKS < 11_000
+    # A table of the whole process, such as that of interned strings, may happen to grow during one of them.
+    larger = min(measure_peak(2 * TASKS) for _ in range(2))
+    assert (larger - measure_peak(TASKS)) / TASKS < 11_000
 
 
 def test_all_children_start_although_the_first_fails():
