@@ -62,6 +62,8 @@ class Containers:
 
     def _list_touched(self) -> list[tuple[Any, list[Any]]]:
         """Return the containers that now hold other objects, each with its earlier members."""
+        if not self._found:
+            return []
         plain, copies, candidates = self._plain, self._copies, self._others
         is_same = [*map(len, plain)] == [*map(len, copies)] and all(
             map(is_, _flatten(plain), _flatten(copies), strict=False)

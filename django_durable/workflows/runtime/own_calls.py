@@ -108,7 +108,9 @@ def _watch_code(seal: FullSeal, code: CodeType, namespace: dict[str, Any]) -> No
 
 def _list_implicit_methods(kind: type) -> Iterator[FunctionType]:
     """Yield the methods that Python calls for a class and its instances, without a call in the code."""
-    for base in kind.__mro__[:-1]:
+    for base in kind.__mro__:
+        if base.__module__ == "builtins":
+            continue
         for name, member in vars(base).items():
             if type(member) is property:
                 member = member.fget
