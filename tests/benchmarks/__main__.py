@@ -32,6 +32,7 @@ BENCHMARKS = (
 )
 # These measure tables that they have put in a certain state.
 WITHOUT_AUTOVACUUM = ("claim", "cost", "growth", "ordinary", "pinned")
+ACCEPT_AGAINST = ("breadth", "celery", "ordinary", "shapes")
 ACCEPT_ROUND_TRIP = ("celery", "enqueue", "ordinary", "shapes")
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -102,7 +103,7 @@ def arguments() -> argparse.Namespace:
         action="append",
         default=[],
         metavar="BASELINE",
-        help="breadth, celery, ordinary and shapes only: a commit; for shapes also dbos or pgqueuer",
+        help=f"{', '.join(ACCEPT_AGAINST)} only: a commit; for shapes also dbos or pgqueuer",
     )
     parser.add_argument(
         "--scale",
@@ -131,12 +132,10 @@ def arguments() -> argparse.Namespace:
     given = parser.parse_intermixed_args()
     if given.scale <= 0 or given.rounds < 1:
         parser.error("--scale and --rounds must be positive")
-    if given.benchmark != "shapes" and len(given.against) > (
-        given.benchmark in ("breadth", "celery", "ordinary")
-    ):
-        parser.error(
-            "only breadth, celery, ordinary and shapes take --against, and only shapes more than once"
-        )
+    if given.against and given.benchmark not in ACCEPT_AGAINST:
+        parser.error(f"only these take --against: {', '.join(ACCEPT_AGAINST)}")
+    if len(given.against) > 1 and given.benchmark != "shapes":
+        parser.error("only shapes takes --against more than once")
     if not 0 <= given.round_trip <= 1000:
         parser.error("--round-trip must be between 0 and 1000 milliseconds")
     if given.round_trip and given.benchmark not in ACCEPT_ROUND_TRIP:
