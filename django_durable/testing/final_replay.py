@@ -14,6 +14,7 @@ from django_durable.core.states import Status
 from django_durable.declarations.registry import workflows
 from django_durable.exceptions import (
     ArgumentsChanged,
+    AsyncBodyNeeded,
     ControlFlow,
     DeadlinePassed,
     InvalidOption,
@@ -69,6 +70,8 @@ def _should_replay(run: Run, outcome: Outcome) -> bool:
     if isinstance(outcome, Failed):
         error = outcome.cause
         if error is None or isinstance(error, NOT_FROM_FUNCTION) or is_deploy_error(error, run):
+            return False
+        if isinstance(error, AsyncBodyNeeded):  # The error already says that the order of the calls can vary.
             return False
     elif not isinstance(outcome, Completed):
         return False
