@@ -3,6 +3,14 @@
 Each measurement gets a new process (`breadth_project.cases`) and a new database. The sides alternate. Times
 are medians, and a ratio is the median of the feature's time divided by the other side's in the same round.
 With `--against COMMIT`, the feature is also measured with the package of that commit.
+
+* `check`, `worker` and `migrate` time a command. The worker is idle, and the database is new.
+* `first-drain` and `drain` time each job of a test, in the first test of a process and in later ones.
+* The features with a backlog time each job, or each attempt, on a worker with its default options.
+* `instances` and its variants read a field of each instance in a list.
+* `observed-*` time a workflow function's loop, or a step, beside the same code outside a worker.
+* `arguments` and its variants call a step with a new list of dicts, or with the same list again.
+* `descendants` and its variants cancel and resume them through `control`, `durable_runs` or the admin.
 """
 
 import json

@@ -91,14 +91,14 @@ def transcript(page):
 
 
 @pytest.fixture
-def project_of_the_readme(transactional_db):
-    """A new project on the test database, with the README's settings and workflow."""
+def new_project(transactional_db):
+    """A new project on the test database, with the workflow of the package's description."""
     for line in commands_to_run("docs/quickstart.md")[:2]:
         spawn(line)
     address = {**database(os.environ["DATABASE_URL"]), "NAME": connection.settings_dict["NAME"]}
-    (settings,), (workflows,) = blocks("py", "README.md"), blocks("python", "README.md")
-    write_file(Path(), f"{settings}INSTALLED_APPS += ['shop']\nDATABASES = {{'default': {address!r}}}")
-    write_file(Path(), re.sub(r"time\.sleep\(\d+\)", "pass", workflows))
+    settings = f"INSTALLED_APPS += ['django_durable', 'shop']\nDATABASES = {{'default': {address!r}}}"
+    write_file(Path(), f"# mysite/settings.py (add at the end)\n{settings}")
+    write_file(Path(), *blocks("python", "docs/description.md"))
 
 
 @pytest.fixture(scope="class")  # so that it is there before Django lists the test's databases
@@ -157,7 +157,7 @@ def test_the_commands_for_two_kinds_of_worker_are_valid():
     assert set(everyday.exclude) == set(exports.queues) == {"exports"}
 
 
-def test_the_systemd_unit_starts_workers_and_gives_them_time_to_stop(project_of_the_readme):
+def test_the_systemd_unit_starts_workers_and_gives_them_time_to_stop(new_project):
     (block,) = blocks("ini", "docs/production/deploying.md")
     unit = ConfigParser()
     unit.read_string(block)

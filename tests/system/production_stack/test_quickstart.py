@@ -22,7 +22,11 @@ PASSWORD = "only for this test"
 SLEEP_UNTIL_KILLED = 'while not __import__("os").path.exists("killed"): print("Pausing"); time.sleep(0.05)'
 EXISTING_SETTINGS = """# mysite/settings.py (add at the end)
 DATABASES = {"default": {"ENGINE": "django_durable.contrib.embedded", "NAME": "shop"}}
-INSTALLED_APPS += ["shop"]
+INSTALLED_APPS += ["django_durable", "shop"]
+"""
+FRAUD_CHECK = """
+@step
+def check_fraud(order_id): ...
 """
 
 
@@ -65,7 +69,7 @@ class Reader:
         code = re.sub(r"time\.sleep\(\d+\)", SLEEP_UNTIL_KILLED, code)
         write_file(self.folder, code.replace("every=10", "every=1"))
 
-    def type(self, command):
+    def type(self, command, exit_code=0):
         if command in NOT_RUN:
             return
         if command == "kill -9 $!":
@@ -73,18 +77,22 @@ class Reader:
             self.processes[-1].send(signal.SIGKILL)
             (self.folder / "killed").touch()
             return
-        program, *arguments = shlex.split(command.removesuffix(" &"))
+        words = shlex.split(command.removesuffix(" &"))
+        variables = dict([words.pop(0).split("=")]) if "=" in words[0] else {}
+        program, *arguments = words
         if "runserver" in arguments:
             arguments += [str(self.port), "--noreload"]
         elif "createsuperuser" in arguments:
             arguments += ["--noinput", "--username=ada", "--email="]
         log = self.folder / f"process-{len(self.processes)}.log"
-        process = Process([*PROGRAMS[program], *arguments], log, cwd=self.folder, env=self.environment)
+        process = Process(
+            [*PROGRAMS[program], *arguments], log, cwd=self.folder, env=self.environment | variables
+        )
         self.processes.append(process)
         if "runserver" in arguments:
             process.listens(self.port)
         elif "run_queues" not in arguments or "--burst" in arguments:
-            assert process.wait() == 0, process.output
+            assert process.wait() == exit_code, process.output
 
     def open(self, path, **form):
         """Return a page of the site, after submitting its form if fields are given."""
@@ -106,13 +114,19 @@ def read(cleanup, tmp_path):
     return lambda page: cleanup.enter_context(closing(Reader(page, tmp_path)))
 
 
-def test_the_worker_of_the_readme_is_killed_and_its_successor_skips_the_recorded_step(read):
+def test_the_test_of_the_readme_fails_after_a_step_is_added(read):
     reader = read("README.md")
     for command in commands_to_run("docs/quickstart.md")[:2]:  # a new project with an app
         reader.type(command)
     reader.write(EXISTING_SETTINGS)
-    reader.sees_in_terminal()
-    assert "Charged" not in reader.sees_in_terminal().output
+    failure = reader.follow()
+
+    workflows = reader.folder / "shop/workflows.py"
+    code = workflows.read_text().replace("    charge(", "    check_fraud(order_id)\n    charge(")
+    workflows.write_text(code + FRAUD_CHECK)
+    reader.type("python manage.py test", exit_code=1)
+    assert re.search(failure, reader.processes[-1].output)
+    assert list(reader.blocks) == []
 
 
 def test_each_step_of_the_quickstart_does_what_the_page_says(read):
