@@ -34,7 +34,7 @@ from django.core import mail, signing
 from django.core.cache import cache as django_cache
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
-from django.db import connection
+from django.db import connection, connections
 from django.tasks import task
 from django.template import Context, Engine
 from django.utils import timezone
@@ -227,6 +227,13 @@ def test_an_effect_is_refused_before_it_happens_even_if_it_is_caught(told, actio
     assert not run.steps()
     assert not mail.outbox
     assert {each.name: each.read_text() for each in folder.iterdir()} == {"old": "kept"}
+
+
+def test_a_query_is_refused_on_a_connection_that_earlier_runs_have_not_watched(monkeypatch):
+    assert start(lambda: None).status == Status.SUCCEEDED
+    monkeypatch.setattr(connections["default"], "execute_wrappers", [])
+    with pytest.raises(NeedsStep, match="queried the database"):
+        start(lambda: Ledger.objects.count()).result()
 
 
 @pytest.mark.parametrize("action", ALLOWED, ids=name_case)
