@@ -1,47 +1,30 @@
 """An async workflow may have many more asyncio tasks than its thread can serve at once."""
 
 import asyncio
-import gc
+import os
+import subprocess
+import sys
 import threading
-import tracemalloc
 
 import pytest
 from asgiref.sync import async_to_sync, sync_to_async
 
 from django_durable import Status, control, step, workflow
-from django_durable.models import Queue
 from django_durable.testing import drain
+from tests.meta.tree import ROOT
+from tests.support.workers import database_url
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 TASKS = 400
 
 
+@pytest.mark.django_db(transaction=True)
 def test_a_task_that_awaits_a_child_takes_little_memory():
-    @workflow(queue="unserved")
-    async def child(number):
-        return number
-
-    @workflow
-    async def parent(count):
-        await asyncio.gather(*map(child, range(count)))
-
-    def measure_peak(count):
-        run = parent.enqueue(count)
-        gc.collect()
-        tracemalloc.start()
-        try:
-            drain("default")
-            return tracemalloc.get_traced_memory()[1]
-        finally:
-            tracemalloc.stop()
-            assert len(control.list_workflows(parent=run.id, limit=1000)) == count
-
-    Queue.objects.set("unserved")
-    measure_peak(1)  # This imports the code.
-    # A table of the whole process, such as that of interned strings, may happen to grow during one of them.
-    larger = min(measure_peak(2 * TASKS) for _ in range(2))
-    assert (larger - measure_peak(TASKS)) / TASKS < 11_000
+    code = f"from tests.workflows.runtime import task_memory; task_memory.print_bytes_per_task({TASKS})"
+    command = [sys.executable, "-m", "django", "shell", "--verbosity=0", "-c", code]
+    output = subprocess.check_output(command, cwd=ROOT, env=os.environ | {"DATABASE_URL": database_url()})
+    assert int(output) < 11_000
 
 
 def test_all_children_start_although_the_first_fails():
