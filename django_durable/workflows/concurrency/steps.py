@@ -14,6 +14,7 @@ from django_durable.workflows.steps.call import RecordedStepCall
 
 async def execute_on_loop(context: AsyncState, call: RecordedStepCall, cancellation: Cancellation) -> Any:
     """Run and record an async step on the event loop, using a thread only for work that may block."""
+    context.stop.check()  # The call's task may start only after the function has ended.
     if context.get_gate_wait():
         context.deliveries.let_others_pass()
         for wait in pass_gate(context):

@@ -162,6 +162,33 @@ class TestAwaits:
 
         assert find_refused_line(NeverAwaited, body) == "asleep(3600)"
 
+    @pytest.mark.parametrize("has_undo", [False, True])
+    def test_a_step_in_a_forgotten_task_has_no_effect_until_the_repair(self, has_undo):
+        sent = []
+
+        @step(undo=count_users if has_undo else None)
+        async def send_receipt():
+            sent.append("receipt")
+
+        @workflow
+        async def body():
+            await count_users.acall()
+            sending = asyncio.create_task(send_receipt())
+            if is_repaired:
+                await sending
+
+        is_repaired = False
+        run = body.enqueue()
+        drain()
+        with pytest.raises(NeverAwaited):
+            run.result()
+        assert sent == []
+
+        is_repaired = True
+        run.retry()
+        drain()
+        assert (run.status, sent) == (Status.SUCCEEDED, ["receipt"])
+
     def test_calls_may_be_cancelled_or_awaited_later(self):
         @workflow
         async def body():
