@@ -6,13 +6,14 @@ from collections.abc import Iterable
 from dataclasses import MISSING
 from itertools import chain
 from operator import is_
+from types import SimpleNamespace
 from typing import Any
 
 from django_durable.payloads.classes import is_dataclass, is_namedtuple
 from django_durable.payloads.outlines import DICTS, SCALARS
 from django_durable.payloads.pydantic_models import list_data_fields
 
-COLLECTIONS = (list, set, deque, *DICTS)
+COLLECTIONS = (list, set, deque, SimpleNamespace, *DICTS)
 SCALAR_IDS = frozenset(map(id, SCALARS))  # A metaclass can make its classes unhashable.
 
 
@@ -128,12 +129,16 @@ def _list_members(value: Any) -> list[Any]:
         return [*value]
     if kind in DICTS or kind is frozendict:
         return [*value, *value.values()]
+    if kind is SimpleNamespace:
+        return _list_members(vars(value))
     if kind in COLLECTIONS or is_namedtuple(kind):
         return [*value]
     return [getattr(value, name, MISSING) for name in _list_fields(kind)]
 
 
 def _replace_members(container: Any, members: list[Any]) -> None:
+    if type(container) is SimpleNamespace:
+        container = vars(container)
     kind = type(container)
     if kind not in COLLECTIONS:
         for name, member in zip(_list_fields(kind), members, strict=True):

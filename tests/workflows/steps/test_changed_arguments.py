@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from runpy import run_path
 from textwrap import dedent
+from types import SimpleNamespace
 
 import pydantic
 import pytest
@@ -116,6 +117,22 @@ def test_each_attempt_gets_the_original_and_only_the_result_has_the_change(execu
 )
 def test_a_returned_or_harmless_change_is_accepted(execute, build, use):
     assert execute(use, build).result()[1] == build()
+
+
+def test_a_namespace_is_treated_like_a_dict(execute):
+    seen = []
+
+    def add_shipping(value):
+        seen.append(dict(vars(value)))
+        value.total += 5
+        value.carrier = "dhl"
+        if len(seen) == 1:
+            raise ConnectionError
+
+    run = execute(add_shipping, lambda: SimpleNamespace(total=20), max_attempts=2, interval=0)
+    with pytest.raises(UnsavedChanges, match="changed its argument 'value'"):
+        run.result(timeout=0)
+    assert seen == [{"total": 20}] * 2
 
 
 def test_a_retry_knows_which_fields_of_a_pydantic_model_were_given(execute):
