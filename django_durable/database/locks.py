@@ -14,10 +14,10 @@ from enum import Enum
 from itertools import count
 from typing import NamedTuple
 
-from django.db import Error, connections, transaction
+from django.db import Error, connections
 
 from django_durable.core.retry import Backoff
-from django_durable.database import sql, statements
+from django_durable.database import statements
 from django_durable.database.errors import ErrorKind, classify_error, is_own_timeout
 
 SHORT_LOCK = 0.1  # seconds. Workers release locks sooner, so a longer lock must be the application's.
@@ -115,14 +115,6 @@ def short_lock_waits(using: str | None) -> AbstractContextManager[object]:
     Passing None restores the usual timeout. The project's own queries are never affected.
     """
     return statements.short_lock_waits_on.set(using)
-
-
-@contextmanager
-def impatient_transaction(using: str) -> Iterator[None]:
-    """Open a transaction in which every query has a short lock timeout, including those of the ORM."""
-    with transaction.atomic(using), connections[using].cursor() as cursor:
-        cursor.execute(sql.load("set_short_lock_timeout"))
-        yield
 
 
 def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], bool]) -> None:
