@@ -141,9 +141,7 @@ class QueueAdmin(DeclarableAdmin):
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
         """Set `load` (its backlog and running runs) and `worker_count` on each queue."""
-        loads = queues_at_work(
-            self.using, MAX_COUNTED + 1, queues=len(rows), names=[queue.name for queue in rows]
-        )
+        loads = queues_at_work(self.using, MAX_COUNTED + 1, names=[queue.name for queue in rows])
         by_name, workers = {load.name: load for load in loads}, AbleWorkers(self.using)
         for queue in rows:
             queue.load, queue.worker_count = by_name[queue.name], len(workers.serving(queue.name))

@@ -41,7 +41,6 @@ from django_durable.runs.reasons.causes import format_error_type
 from django_durable.runs.stats import has_status
 from django_durable.runs.stops import format_mark
 
-MAX_QUEUES = 1000  # queues in which a deduplication id is searched
 LONGEST_TEXT = 1000  # Only this much of a term is compared, because it becomes a regular expression.
 KEYS = ("prefix", "key", "partition", "limit")
 INDEXED = ("exact", *KEYS, "attribute", "about", "stopped")
@@ -136,7 +135,7 @@ def _build_search(kind: str, text: str, using: str) -> Q:
         case "prefix":
             return _begins(text)
         case "key":
-            queues = list(Queue.objects.using(using).values_list("name", flat=True)[:MAX_QUEUES])
+            queues = list(Queue.objects.using(using).values_list("name", flat=True))
             return Q(queue__in=queues, deduplication_id=text)
         case "partition" | "limit":
             return Q((f"{kind}_key", text))

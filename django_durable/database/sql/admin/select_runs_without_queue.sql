@@ -1,18 +1,18 @@
 -- Find queues that have queued runs but no queue row. These runs wait until the queue is created.
--- It checks at most `queues` names, in alphabetical order. Each count stops at `most`.
+-- Each count stops at `most`.
 --   indexes    durable_line, one seek per queue; durable_queue_pkey
 --   locks      nothing
 --   returns    queue name, queued runs, how long the first run has waited
 WITH RECURSIVE line AS (
     (
-        SELECT w.queue, w.updated_at AS since, 1 AS place
+        SELECT w.queue, w.updated_at AS since
         FROM durable_workflow_status AS w
         WHERE w.line IS NOT NULL
         ORDER BY w.queue, w.rank, w.line
         LIMIT 1
     )
     UNION ALL
-    SELECT next.queue, next.since, line.place + 1
+    SELECT next.queue, next.since
     FROM line
     CROSS JOIN LATERAL (
         SELECT w.queue, w.updated_at AS since
@@ -21,7 +21,6 @@ WITH RECURSIVE line AS (
         ORDER BY w.queue, w.rank, w.line
         LIMIT 1
     ) AS next
-    WHERE line.place < %(queues)s
 )
 SELECT line.queue, waiting.count, statement_timestamp() - line.since
 FROM line
