@@ -1,4 +1,4 @@
-"""The admin for limit keys: their concurrency and rate limits, and holds, which pause a key for a time."""
+"""The admin for limit keys: their concurrency and rate limits, and the keys that are on hold."""
 
 from collections.abc import Callable
 from contextlib import suppress
@@ -11,6 +11,7 @@ from django.contrib.admin.utils import unquote
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
+from django.utils.crypto import salted_hmac
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
@@ -36,12 +37,14 @@ from django_durable.models.limit import (
     read_limits,
     validate_key,
 )
+from django_durable.payloads.redaction import HIDDEN
 from django_durable.runs.reasons.causes import format_rate, format_time
 from django_durable.runs.stats import Tally
 lazy from django_durable.models.pause import check_names, read_pauses
 lazy from django_durable.runs.shown_keys import hides_payloads, show_limit_key
 
 MAX_QUEUED = 100_000  # At most this many queued runs are read to count the backlog of each limit key.
+TOKEN_PREFIX = "redacted-"
 
 
 class LimitForm(EditForm):
@@ -160,10 +163,15 @@ class LimitAdmin(DeclarableAdmin):
         return _("This key has no limit and no queued runs, so check its spelling.")
 
     def _lift(self, request: HttpRequest, key: str) -> None:
+        shown = key
+        if held := next((each for each in read_holds(self.using) if _make_token(each) == key), None):
+            key, shown = held, show_limit_key(held, self.using)
+        elif key.startswith(TOKEN_PREFIX):
+            shown = HIDDEN
         if not Limit.objects.using(self.using).lift(key):
-            raise forms.ValidationError(_("Limit key '%(key)s' was not on hold.") % {"key": key})
-        text = _("Lifted the hold on limit key '%(key)s'.") % {"key": key}
-        log(request, [Limit(key=key)], text)
+            raise forms.ValidationError(_("Limit key '%(key)s' was not on hold.") % {"key": shown})
+        text = _("Lifted the hold on limit key '%(key)s'.") % {"key": shown}
+        log(request, [Limit(key=shown)], text)
         self.message_user(request, text, messages.SUCCESS)
 
     def build_list_context(self, request: HttpRequest) -> dict[str, Any]:
@@ -188,6 +196,7 @@ class LimitAdmin(DeclarableAdmin):
             SimpleNamespace(
                 key=shown[key],
                 is_hidden=shown[key] != key,
+                value=key if shown[key] == key else _make_token(key),
                 chip=chip(_("On hold until %(time)s") % {"time": format_time(until)}, "warn"),
                 queued=self._link_to_queued(key, Tally(queued.get(key, 0), is_partial)),
                 steps=steps.get(key, 0),
@@ -254,6 +263,11 @@ class LimitAdmin(DeclarableAdmin):
     @admin.display(description=gettext_lazy("waiting steps"))
     def waiting_steps(self, limit: Any) -> str:
         return f"{limit.steps:,}"
+
+
+def _make_token(key: str) -> str:
+    """Return what stands for a redacted key in the form that lifts its hold."""
+    return TOKEN_PREFIX + salted_hmac(__name__, key, algorithm="sha256").hexdigest()
 
 
 def _render_use(used: int, most: int, label: str = "") -> SafeString | str:

@@ -4,6 +4,7 @@ from io import StringIO
 from unittest import mock
 
 import pytest
+from django.contrib.admin.models import LogEntry
 from django.contrib.auth.models import Permission, User
 from django.core.management import call_command
 from django.test import Client
@@ -14,6 +15,7 @@ from django_durable.declarations.registry import steps
 from django_durable.models import Limit, Queue, Schedule, WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import drain
+from tests.admin.forms import open_form, told
 from tests.factories import WorkflowFactory
 from tests.support.declarations import undeclare
 from tests.support.run_page import page, shown
@@ -215,6 +217,17 @@ def test_a_key_of_harmless_arguments_is_not_redacted(admin_client, redacting):
     Limit.objects.hold("customer:7", 3600)
     assert "limit%3Acustomer%3A7" in dict(shown(admin_client, run)["details"])["Limit key"]
     assert 'name="key" value="customer:7"' in admin_client.get("/admin/durable/limit/").text
+
+
+def test_the_hold_on_a_redacted_key_can_be_lifted_without_showing_the_key(admin_client, redacting):
+    sign_in.enqueue("bob", SECRET)
+    Limit.objects.hold(f"user:{SECRET}", 3600)
+    form, again = (open_form(admin_client, "/admin/durable/limit/", "Lift hold") for _ in range(2))
+    assert SECRET not in str(form.values)
+    assert told(form.submit(admin_client)) == ["Lifted the hold on limit key 'user:•••'."]
+    assert told(again.submit(admin_client)) == ["Limit key '•••' was not on hold."]
+    assert SECRET not in str(list(LogEntry.objects.values()))
+    assert not Limit.objects.lift(f"user:{SECRET}")
 
 
 def test_a_key_that_is_spelled_out_is_shown_and_found(reader):
