@@ -222,6 +222,27 @@ def test_batch_action_with_select_all_processes_every_filtered_row_and_links_to_
     assert list(User.objects.filter(is_active=True)) == [User.objects.get(username="admin")]
 
 
+@pytest.mark.parametrize("select_across", [0, 1])
+def test_batch_action_is_refused_while_it_is_still_working_on_the_same_rows(
+    admin_client, monkeypatch, select_across
+):
+    action = batch_action(workflow(name="test.welcome")(lambda users: None))
+    monkeypatch.setattr(admin.site.get_model_admin(User), "actions", [action])
+
+    def submit(user):
+        form = {"action": "test.welcome", "select_across": select_across, "_selected_action": [user.pk]}
+        response = admin_client.post(f"/admin/auth/user/?q={user.username}", form)
+        return str(list(get_messages(response.wsgi_request))[-1])
+
+    ann, bob = (User.objects.create(username=name) for name in ("ann", "bob"))
+    submit(ann)
+    first = WorkflowStatus.objects.get()
+    assert submit(ann) == f"Run {first.pk} is still working on these rows, so nothing was started."
+    assert "Started" in submit(bob)
+    assert drain() == 2
+    assert "Started" in submit(ann)
+
+
 def test_batch_action_shows_the_reason_when_its_enqueue_is_rejected(
     admin_client, admin_user, change, monkeypatch
 ):
