@@ -12,6 +12,7 @@ from django_durable.models import Schedule, WorkflowStatus
 from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler
 from django_durable.testing import drain, shift
+from tests.factories import ExecutorFactory
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
@@ -81,6 +82,30 @@ def test_a_schedule_stays_paused_after_migrate_runs_from_code_that_does_not_decl
     schedule(every=DAY)(report)
     assert "shop.report" not in migrate()
     assert paused() == {"shop.report": True}
+
+
+def test_the_migrate_of_another_service_loses_no_occurrence_of_a_running_workers_schedule(report):
+    schedule(every=DAY, catch_up="all")(report)
+    migrate()
+    ExecutorFactory()
+    own = dict(declared)
+    declared.clear()
+    assert "a running worker may declare it" in migrate()
+    declared.update(own)
+    assert fire_after(3 * DAY) == 3
+
+
+@pytest.mark.parametrize("change", ["renamed", "abandoned"])
+def test_migrate_deletes_an_obsolete_schedule_although_workers_are_running(report, change):
+    schedule(name="old", every=DAY)(report)
+    migrate()
+    ExecutorFactory()
+    declared.clear()
+    if change == "renamed":
+        schedule(name="new", every=DAY)(report)
+    else:
+        Schedule.objects.update(next_at=datetime.now(UTC) - DAY)
+    assert "Deleted the schedule 'old'" in migrate()
 
 
 def test_a_schedule_stays_paused_or_resumed_each_time_its_workflow_is_renamed():
