@@ -105,7 +105,7 @@ class LimitInUse(NamedTuple):
 
 
 class KeyLimit(NamedTuple):
-    """The concurrency limit, rate limit and hold (a temporary pause) that apply to one limit key."""
+    """The concurrency limit, rate limit and hold that apply to one limit key."""
 
     key: str
     source: str | None  # the key of the Limit row that applies, which may be a pattern
@@ -129,13 +129,13 @@ class KeyLimit(NamedTuple):
 
 
 def read_limits(keys: Iterable[str], using: str) -> dict[str, KeyLimit]:
-    """Map each of these limit keys to its `KeyLimit`, even if the key is neither limited nor paused."""
+    """Map each of these limit keys to its `KeyLimit`, even if the key is neither limited nor on hold."""
     rows = statements.fetch("select_limits_of_keys", {"keys": text_array(keys)}, using)
     return {row[0]: KeyLimit(*row) for row in rows}
 
 
 def read_holds(using: str) -> dict[str, datetime]:
-    """Return {limit key: end of its pause} for the keys paused by `Limit.objects.hold()`, sorted by key."""
+    """Return {limit key: end of its hold} for the keys that are on hold, sorted by key."""
     holds = LimitHold.objects.using(using).filter(until__gt=ClockTimestamp()).order_by("key")
     return {hold.key: aware(hold.until) for hold in holds.exclude(key__startswith=PAUSE_PREFIX)}
 
@@ -270,13 +270,13 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return await sync_to_async(self.clear)(key)
 
     def hold(self, key: str, until: datetime | timedelta | float | str) -> None:
-        """Pause a limit key, so that no step or queued run with this key starts for a while.
+        """Put a limit key on hold, so that no step or queued run with this key starts for a while.
 
-        `until` is the datetime at which the pause ends, or its length. A negative length counts as zero, and
-        an existing pause is never shortened. The key doesn't need to have a limit.
+        `until` is the datetime at which the hold ends, or its length. A negative length counts as zero, and
+        an existing hold is never shortened. The key doesn't need to have a limit.
 
-        Call this outside `atomic()`, or a rollback can undo the pause. Only a synchronous step that isn't
-        isolated can safely call it in a transaction, because its pause is saved when the attempt ends.
+        Call this outside `atomic()`, or a rollback can undo the hold. Only a synchronous step that isn't
+        isolated can safely call it in a transaction, because its hold is saved when the attempt ends.
 
         Example::
 
@@ -298,7 +298,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         await sync_to_async(self.hold)(key, until)
 
     def lift(self, key: str) -> bool:
-        """End the pause that `hold()` put on a limit key, and return whether there was one.
+        """End the hold on a limit key, and return whether there was one.
 
         If you call this in a transaction, steps with that key wait for it to end, and occupy their worker
         slots meanwhile.
@@ -527,9 +527,9 @@ class RateStart(models.Model):
 
 
 class LimitHold(models.Model):
-    """Records that a limit key is paused: no run or step with that key starts before `until`.
+    """Records that a limit key is on hold: no run or step with that key starts before `until`.
 
-    This is separate from `Limit`, because a key without a limit can be paused too.
+    This is separate from `Limit`, because a key without a limit can be on hold too.
 
     The pause of a workflow is also stored here, under its name with a prefix, until the year 9800. See
     `models.pause`.
@@ -547,7 +547,7 @@ class LimitHold(models.Model):
 
 
 class RateWaiter(models.Model):
-    """A step call that is waiting to start, because its limit key is at its rate limit or paused.
+    """A step call that is waiting to start, because its limit key is at its rate limit or on hold.
 
     The calls that wait for one key start in the order of their ids. For a retry that waits for the rate of
     its run's queue or partition, `key` is the bucket of that rate.
