@@ -1,4 +1,4 @@
-"""The intended differences from Celery's worker. Each has a section in docs/reference/integrations.md."""
+"""The intended differences from Celery's worker. Each has an entry in docs/reference/integrations.md."""
 
 from collections.abc import Callable
 from typing import NamedTuple

@@ -47,4 +47,4 @@ def test_the_adapter_differs_from_celery_only_in_the_documented_ways(project):
 
 def test_the_manual_lists_each_known_difference_from_celery():
     page = (REPOSITORY / "docs/reference/integrations.md").read_text()
-    assert [each.topic for each in DIFFERENCES if f"\n### {each.topic}\n" not in page] == []
+    assert [each.topic for each in DIFFERENCES if f"\n* **{each.topic}.** " not in page] == []
