@@ -37,10 +37,10 @@ from django_durable.models.limit import (
     read_limits,
     validate_key,
 )
-from django_durable.payloads.redaction import HIDDEN
 from django_durable.runs.reasons.causes import format_rate, format_time
 from django_durable.runs.stats import Tally
 lazy from django_durable.models.pause import check_names, read_pauses
+lazy from django_durable.payloads.redaction import HIDDEN
 lazy from django_durable.runs.shown_keys import hides_payloads, show_limit_key
 
 MAX_QUEUED = 100_000  # At most this many queued runs are read to count the backlog of each limit key.
