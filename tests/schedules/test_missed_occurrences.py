@@ -11,8 +11,10 @@ from django_durable import control, schedule, schedules, workflow
 from django_durable.models import Schedule, WorkflowStatus
 from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler
+from django_durable.schedules.sync import sync
 from django_durable.testing import drain, shift
 from tests.factories import ExecutorFactory
+from tests.support.declarations import undeclare
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
@@ -106,6 +108,27 @@ def test_migrate_deletes_an_obsolete_schedule_although_workers_are_running(repor
     else:
         Schedule.objects.update(next_at=datetime.now(UTC) - DAY)
     assert "Deleted the schedule 'old'" in migrate()
+
+
+@pytest.mark.parametrize("order", [("old", "new"), ("new", "old")])
+def test_an_occurrence_gets_one_run_while_workers_with_both_names_of_its_workflow_overlap(order):
+    def remind(): ...
+
+    def fire_as(name):
+        declared.clear()
+        undeclare("old")
+        undeclare("new")
+        schedule(every=DAY)(workflow(name=name, aliases=["old"] if name == "new" else [])(remind))
+        sync("default")
+        Scheduler("default").run_once()
+
+    fire_as("old")
+    fire_as("new")
+    Schedule.objects.update(next_at=F("next_at") - DAY)
+    for name in order:
+        fire_as(name)
+    assert WorkflowStatus.objects.get().name == order[0]
+    assert all(row.next_at > datetime.now(UTC) for row in Schedule.objects.all())
 
 
 def test_a_schedule_stays_paused_or_resumed_each_time_its_workflow_is_renamed():
