@@ -83,6 +83,9 @@ def resume(ids: Runs, *, queue: str | None = None) -> list[str]:
 def retry(ids: Runs) -> list[str]:
     """Retry failed runs. A workflow continues from the step that failed, and a task starts again.
 
+    If you pass the records of runs, those that have executed steps after their failure are skipped, because
+    such a step may have reversed an earlier one. To retry them all the same, pass their ids.
+
     Example::
 
         failed = control.list_workflows(status="failed", name=fulfil.name, limit=None)
@@ -350,7 +353,7 @@ def _restart(verb: str, ids: Runs, command: Callable[..., commands.Changes], **o
     runs = to_list("run id", ids)
     rows = [run for run in runs if isinstance(run, WorkflowStatus)]
     as_interrupted = all(getattr(row, "is_listed_as_interrupted", False) for row in rows)
-    intent = Intent(by_id=not rows, as_interrupted=as_interrupted)
+    intent = Intent(by_id=not rows, as_interrupted=as_interrupted, skips_cleanups=bool(rows))
     return _change(verb, runs, partial(command, intent=intent), **options)
 
 

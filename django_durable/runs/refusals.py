@@ -16,6 +16,7 @@ from django_durable.database import statements
 from django_durable.declarations.registry import workflows
 from django_durable.models.queue import DEFAULT_QUEUE
 from django_durable.payloads.model_references import SELECTION
+from django_durable.runs.cleanups import read_cleanups
 
 STAND_IN = "django_durable.deleted"  # names the placeholder row of a deleted run that is still executing
 CONTINUING = frozenset({"retry", "resume", "resume_stopped", "rewind"})
@@ -33,6 +34,7 @@ class Intent(NamedTuple):
     queue: str | None = None  # the queue to which a resume moves them
     with_changes: Collection[str] = ()  # the runs in which a dry run has found changed arguments
     with_parent: bool = False  # whether they are descendants of the chosen runs
+    skips_cleanups: bool = False  # whether nobody has named them, or been asked about their cleanup steps
 
     @property
     def by_filter(self) -> bool:
@@ -79,6 +81,7 @@ class RunFacts(NamedTuple):
     first_step_with_undo: int | None
     last_child_to_undo: int | None  # the last step that started a run whose undo has yet to succeed
     has_selection: bool
+    has_cleanups: bool = False  # loaded only if the intent skips such runs
 
     @property
     def is_undone(self) -> bool:
@@ -116,6 +119,7 @@ class RefusalCause(StrEnum):
     OVERDUE = "overdue"
     PASSED = "passed"
     WITH_PARENT = "with_parent"
+    CLEANED_UP = "cleaned_up"
     DUPLICATE = "duplicate"
     LEAVES_DUPLICATES = "leaves_duplicates"
 
@@ -212,6 +216,13 @@ WORDINGS = {
         gettext_noop("cancelled with their parent, to be resumed with it or named by id"),
         gettext_noop("it was cancelled with its parent. Resume that run, or name this one by its id"),
     ),
+    RefusalCause.CLEANED_UP: Wording(
+        gettext_noop("with steps after their failure, to be named by id"),
+        gettext_noop(
+            "steps after its failure may have reversed an earlier one. Rewind it to that step, or name it by "
+            "its id"
+        ),
+    ),
     RefusalCause.DUPLICATE: Wording(
         gettext_noop("with an unfinished duplicate"),
         gettext_noop("the unfinished run %(duplicate)s has its deduplication id. Wait for it, or cancel it"),
@@ -260,6 +271,7 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1, intent: Intent = 
         RefusalCause.LATE: repeats and run.was_late and not intent.by_id,
         RefusalCause.PASSED: restarts and run.is_passed,
         RefusalCause.WITH_PARENT: restarts and run.is_cancelled_with_parent,
+        RefusalCause.CLEANED_UP: verb == "retry" and run.has_cleanups,
         RefusalCause.INTERRUPTED: repeats
         and run.is_interrupted
         and not (intent.by_id or intent.as_interrupted),
@@ -297,7 +309,8 @@ def read_facts(
         params = {"starts_over": starts_over, "selection": SELECTION, "queue": intent.queue}
         params |= {"by_filter": intent.by_filter, "interruptions": statements.text_array(INTERRUPTIONS)}
         rows = statements.fetch("select_run_facts", {"ids": statements.text_array(storable), **params}, using)
-        yield from map(RunFacts._make, rows)
+        cleanups = read_cleanups(storable, using) if intent.skips_cleanups else {}
+        yield from (RunFacts._make((*row, row[0] in cleanups)) for row in rows)
 
 
 def find_refusals(

@@ -2,7 +2,8 @@
 
 import pytest
 
-from django_durable import Status, step, workflow
+from django_durable import Status, control, step, workflow
+from django_durable.exceptions import TransitionRefused
 from django_durable.testing import drain, fail_step
 from tests.support.commands import command
 
@@ -138,6 +139,30 @@ def test_the_run_says_why_and_the_admin_asks_before_a_retry(admin_client):
     assert run.status == Status.FAILED
     admin_client.post(f"{page}do/retry/", {"named": question.context["named"]})
     assert run.status == Status.QUEUED
+
+
+@pytest.mark.parametrize("job", [in_except, parent])
+def test_code_that_retries_a_list_of_failed_runs_skips_those_with_a_cleanup(job, caplog):
+    with fail_step(pay, ConnectionError()):
+        run = job.using(max_attempts=1).enqueue()
+        drain()
+    with fail_step(pay, ConnectionError()):
+        other = without_cleanup.using(max_attempts=1).enqueue()
+        drain()
+    done.clear()
+    control.retry(control.list_workflows(status="failed"))
+    drain()
+    assert (run.status, other.status, done) == (Status.FAILED, Status.SUCCEEDED, ["shipped"])
+    assert "1 runs were not retried" in caplog.text
+    control.retry([run.id])
+    drain()
+    assert run.status == Status.SUCCEEDED
+
+
+def test_a_list_of_one_run_with_a_cleanup_is_refused():
+    fail(in_except)
+    with pytest.raises(TransitionRefused, match="Rewind it to that step, or name it by its id"):
+        control.retry(control.list_workflows(status="failed"))
 
 
 def test_a_rewind_repeats_the_step_that_was_reversed():
