@@ -252,18 +252,21 @@ def test_a_fixed_offset_time_zone_reaches_the_workflow_unchanged(drain, zone):
 @pytest.mark.parametrize(
     "name", ["Atlantis/Port", "+0530", "../etc", "Europe", 5, ["Asia/Tokyo"], {"offset": 1}]
 )
-def test_an_unknown_time_zone_logs_a_warning_and_the_default_is_used(drain, caplog, name):
+def test_a_run_waits_for_a_worker_that_knows_its_time_zone(drain, caplog, name):
     @workflow(name="asks")
     def asks():
         return timezone.get_current_timezone_name()
 
     run = asks.enqueue()
-    WorkflowStatus.objects.filter(pk=run.id).update(headers={"timezone": name})
+    stored = WorkflowStatus.objects.filter(pk=run.id)
+    stored.update(headers={"timezone": name})
     drain()
-    assert run.result() == timezone.get_default_timezone_name()
-    (told,) = [record for record in caplog.records if record.name == "django_durable.surroundings"]
-    assert told.levelname == "WARNING"
-    assert run.id in told.getMessage()
+    assert run.status == Status.DELAYED
+    assert "Upgrade the tzdata package" in caplog.text
+    stored.update(headers={"timezone": "Asia/Tokyo"})
+    end_delays()
+    drain()
+    assert run.result() == "Asia/Tokyo"
 
 
 def test_an_enqueue_under_a_nameless_time_zone_is_refused():
