@@ -58,10 +58,10 @@ def test_each_status_also_has_the_name_that_the_admin_shows():
 
 
 @pytest.mark.parametrize("compare", [operator.eq, operator.ne])
-def test_comparing_a_status_with_its_name_in_the_admin_gives_a_warning(compare):
-    with pytest.warns(RuntimeWarning, match=r"Status\.SUCCEEDED") as caught:
-        assert compare(Status.SUCCEEDED, "succeeded") == compare("SUCCESS", "succeeded")
-    assert caught[0].filename == __file__
+def test_comparing_a_status_with_its_name_in_the_admin_is_refused(compare):
+    with pytest.raises(TypeError, match=r"Status\.SUCCEEDED"):
+        compare(Status.SUCCEEDED, "succeeded")
+    assert compare(Status.FAILED, "succeeded") == compare("ERROR", "succeeded")
     assert Status.SUCCEEDED in {"SUCCESS"}
 
 
