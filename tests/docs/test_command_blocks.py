@@ -3,12 +3,14 @@
 import os
 import re
 import shlex
+import signal
+import socket
 import subprocess
 import sys
 import time
 import tomllib
 from configparser import ConfigParser
-from contextlib import redirect_stdout
+from contextlib import ExitStack, redirect_stdout
 from copy import deepcopy
 from datetime import timedelta
 from io import StringIO
@@ -42,6 +44,7 @@ from tests.docs.project_files import PROGRAMS, PYTHONPATH, write_file
 from tests.factories import WorkflowFactory
 from tests.meta.tree import ROOT
 from tests.support.commands import call_confirmed
+from tests.support.waiting import LONGEST
 from tests.system import simulation
 from tests.system.simulation.__main__ import parse_arguments as simulation_arguments
 from tests.testapp.workflows import echo
@@ -274,6 +277,72 @@ def test_the_commands_in_the_incidents_guide_work(monkeypatch):
             manage(line.replace("pause", "resume"))
     drain()
     assert (order.status, mistake.status) == (Status.SUCCESS, Status.CANCELLED)
+
+
+STUCK = """# shop/workflows.py
+import asyncio
+from urllib.request import urlopen
+
+from django_durable import step, workflow
+
+@step
+def fetch_rates(url):
+    return urlopen(url).read()
+
+@workflow
+def invoice(port):
+    fetch_rates(f"http://127.0.0.1:{port}/")
+
+@step
+async def ask_supplier(port):
+    reader, writer = await asyncio.open_connection("127.0.0.1", port)
+    writer.write(b"?")
+    await reader.readline()
+
+@workflow
+async def restock(port):
+    await ask_supplier(port)
+"""
+
+
+@pytest.fixture
+def stuck_run(project_of_the_readme, monkeypatch):
+    """A run in a worker process, in which a sync and an async step wait for a server that never answers."""
+    write_file(Path(), STUCK)
+    monkeypatch.setenv("PYTHONPATH", PYTHONPATH)
+    monkeypatch.setenv("no_proxy", "*")
+    monkeypatch.delenv("DJANGO_SETTINGS_MODULE")
+    with ExitStack() as stack:
+        server = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
+        server.settimeout(LONGEST)
+        call = f'{{"args": [{server.getsockname()[1]}], "kwargs": {{}}}}'
+        for name in ("invoice", "restock"):
+            run = WorkflowFactory(name=f"shop.workflows.{name}", status=Status.ENQUEUED, input=call)
+        command = [*PROGRAMS["python"], "manage.py", "run_queues", "--no-reload"]
+        worker = stack.enter_context(subprocess.Popen(command, start_new_session=True))
+        stack.callback(os.killpg, worker.pid, signal.SIGKILL)
+        for _ in range(2):
+            stack.enter_context(server.accept()[0]).recv(1)
+        yield run
+
+
+def fits(shown, output):
+    """Return whether the output has the shown text, with anything in place of "...", and other numbers."""
+    shown, output = (re.sub(r"0x\w+|\d+", "0", " ".join(each.split())) for each in (shown, output))
+    return re.search(".*".join(re.escape(part.strip()) for part in shown.split("...")), output)
+
+
+def test_pythons_tools_show_where_a_live_worker_is_stuck(stuck_run):
+    (pid,) = re.findall(r"^worker: .+:(\d+)$", manage(f"manage.py durable_runs show {stuck_run.pk}"), re.M)
+    shown = {line: text for line, text in transcript("docs/production/troubleshooting.md") if "4711" in line}
+    assert len(shown) == 3
+    for line, text in shown.items():
+        _, *arguments = words_of(line.replace("4711", pid).replace("--duration 10", "--duration 1"))
+        done = subprocess.run([sys.executable, *arguments], capture_output=True, text=True)
+        if done.returncode and re.search("permission|privileges", done.stdout + done.stderr, re.IGNORECASE):
+            pytest.skip("only root may trace another process here")
+        assert done.returncode == 0, done.stderr
+        assert fits(text, done.stdout), done.stdout
 
 
 def test_the_documented_benchmark_commands_are_valid(monkeypatch):

@@ -192,7 +192,7 @@ def test_the_command_for_a_group_accepts_its_runs(page):
     drain()
     texts.append("Receipt")
     assert finish(*runs) == {"DELAYED"}
-    (block,) = blocks("console", "docs/production/troubleshooting.md")
+    (block,) = (each for each in blocks("console", "docs/production/troubleshooting.md") if "accept" in each)
     call_command(*block.split()[3:], "--noinput")
     drain()
     assert {run.status for run in runs} == {"SUCCESS"}
