@@ -48,8 +48,8 @@ class Runs:
     model. `exists()` needs rows and runs in one database. A tenant doesn't get the runs of other tenants.
 
     Args:
-        on_delete: With `"cancel"`, deleting a row cancels its unfinished runs in the same transaction. By
-            default, they are left alone.
+        on_delete: With `"cancel"`, deleting a row cancels its unfinished runs in the same transaction, or
+            after its commit if they are in another database. By default, they are left alone.
 
     Example::
 

@@ -50,7 +50,8 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
     Use it in an async workflow. Outside a workflow, it has no effect.
 
     `model` and `tool` configure the retries of model requests and tool calls. `tools` maps the names of
-    individual tools to options that override `tool`.
+    individual tools to options that override `tool`. The provider's own client doesn't retry as well, unless
+    the model settings include `max_retries`.
     """
 
     engine_spec: ClassVar = DurabilityEngineSpec(

@@ -5,6 +5,8 @@ The package's queries are hidden from the wrappers that are installed by the hoo
 Whether a query is the package's own is a guess from the caller's module and the start of the SQL. If that is
 wrong, a hook's wrapper sees one of the package's queries, or misses one of the project's. If the run has
 changed its role or search path, the query also uses the wrong one.
+
+If a wrapper puts its own SELECT before each query, the default isolation level has to be READ COMMITTED.
 """
 
 import inspect

@@ -7,6 +7,8 @@ even notice the failover, if it uses a connection pooler or opened its connectio
 The writer therefore keeps a note of each commit, called a *witness*, and every batch first checks that those
 commits still exist. If one is missing, the claim is revoked and the write fails with Superseded, as if
 another worker had taken over. The run is then replayed from the records that are left.
+
+For this check, the role must be able to call pg_postmaster_start_time() or pg_current_wal_lsn().
 """
 
 import threading

@@ -8,4 +8,7 @@ Celery's own code still builds and routes the messages, and calls the tasks. Thi
 
 The top-level modules set up the adapter (`apps`, `transport`, `gradual`, `worker`), check the project's setup
 (`checks`, `support`), and hide or erase personal data (`privacy`). The rest hold shared code.
+
+Two kinds of run are the adapter's own: `celery.beat` sends a periodic task, and `celery.report_ending`
+reports a failure or a cancel to Celery.
 """

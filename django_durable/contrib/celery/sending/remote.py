@@ -1,4 +1,8 @@
-"""Answers Celery's remote commands from the database, on behalf of the live workers."""
+"""Answers Celery's remote commands from the database, on behalf of the live workers.
+
+Of the methods of `inspect()`, `reserved` lists only the tasks that are waiting for a rate limit, and
+`registered` those that the calling process knows. The totals in `stats` cover the last hour.
+"""
 
 import json
 from collections import Counter
