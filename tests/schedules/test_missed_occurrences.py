@@ -97,7 +97,7 @@ def test_the_migrate_of_another_service_loses_no_occurrence_of_a_running_workers
     assert fire_after(3 * DAY) == 3
 
 
-@pytest.mark.parametrize("change", ["renamed", "abandoned"])
+@pytest.mark.parametrize("change", ["renamed", "abandoned", "never seen"])
 def test_migrate_deletes_an_obsolete_schedule_although_workers_are_running(report, change):
     schedule(name="old", every=DAY)(report)
     migrate()
@@ -105,8 +105,10 @@ def test_migrate_deletes_an_obsolete_schedule_although_workers_are_running(repor
     declared.clear()
     if change == "renamed":
         schedule(name="new", every=DAY)(report)
-    else:
+    elif change == "abandoned":
         Schedule.objects.update(next_at=datetime.now(UTC) - DAY)
+    else:  # No worker has had its code, so it has no next time.
+        Schedule.objects.update(starts_after=F("starts_after") - DAY)
     assert "Deleted the schedule 'old'" in migrate()
 
 
