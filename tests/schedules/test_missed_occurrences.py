@@ -112,25 +112,44 @@ def test_migrate_deletes_an_obsolete_schedule_although_workers_are_running(repor
     assert "Deleted the schedule 'old'" in migrate()
 
 
+def remind(): ...
+
+
+def fire_as(name):
+    """Act as a worker whose code has the scheduled workflow under the name "old" or "new"."""
+    declared.clear()
+    undeclare("old")
+    undeclare("new")
+    schedule(every=DAY, catch_up="all")(workflow(name=name, aliases=["old"] if name == "new" else [])(remind))
+    sync("default")
+    Scheduler("default").run_once()
+
+
+def turn_back(name, by):
+    Schedule.objects.filter(pk=name).update(next_at=F("next_at") - by, starts_after=F("starts_after") - by)
+
+
 @pytest.mark.parametrize("order", [("old", "new"), ("new", "old")])
 def test_an_occurrence_gets_one_run_while_workers_with_both_names_of_its_workflow_overlap(order):
-    def remind(): ...
-
-    def fire_as(name):
-        declared.clear()
-        undeclare("old")
-        undeclare("new")
-        schedule(every=DAY)(workflow(name=name, aliases=["old"] if name == "new" else [])(remind))
-        sync("default")
-        Scheduler("default").run_once()
-
     fire_as("old")
     fire_as("new")
-    Schedule.objects.update(next_at=F("next_at") - DAY)
+    turn_back("old", DAY)
+    turn_back("new", DAY)
     for name in order:
         fire_as(name)
     assert WorkflowStatus.objects.get().name == order[0]
     assert all(row.next_at > datetime.now(UTC) for row in Schedule.objects.all())
+
+
+def test_a_renamed_schedule_catches_up_on_the_occurrences_before_an_old_worker_restored_its_row():
+    fire_as("new")
+    turn_back("new", 3 * DAY)
+    fire_as("old")
+    turn_back("old", 2 * DAY)
+    for name in ("old", "new", "old"):
+        fire_as(name)
+    assert sorted(WorkflowStatus.objects.values_list("name", flat=True)) == ["new", "old", "old"]
+    assert Schedule.objects.get(pk="old").last_fired_at > datetime.now(UTC) - DAY
 
 
 def test_a_schedule_stays_paused_or_resumed_each_time_its_workflow_is_renamed():
