@@ -20,13 +20,23 @@ def checkout():
     return checkout
 
 
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
 def test_get_event_refuses_to_wait_for_a_run_that_no_worker_can_see_yet(checkout):
-    run = checkout.enqueue()
-    assert get_event(run, "payment") is None
-    with pytest.raises(WaitInTransaction, match="later request"):
-        get_event(run, "payment", timeout=60)
+    with transaction.atomic():
+        run = checkout.enqueue()
+        assert get_event(run, "payment") is None
+        with pytest.raises(WaitInTransaction, match="later request"):
+            get_event(run, "payment", timeout=60)
     drain()
     assert get_event(run, "payment", timeout=60) == 7
+
+
+def test_a_test_case_may_poll_for_an_event_in_a_later_request(checkout):
+    with transaction.atomic():
+        run = checkout.enqueue()
+    with transaction.atomic():
+        assert get_event(run, "payment", timeout=0.01) is None
 
 
 def test_get_event_warns_when_it_times_out_inside_a_transaction(checkout, caplog):
