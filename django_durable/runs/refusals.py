@@ -278,6 +278,7 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1, intent: Intent = 
         RefusalCause.DUPLICATE: run.duplicate is not None and _takes_id(verb, run, intent),
         RefusalCause.LEAVES_DUPLICATES: moves
         and run.deduplication_id
+        and not run.deduplication_id.startswith(SELECTION)  # It only guards against a second click.
         and intent.queue != _get_own_queue(run),
     }
     return next((obstacle for obstacle, applies in obstacles.items() if applies), None)

@@ -7,14 +7,15 @@ from django.contrib import admin
 from django.contrib.admin.models import LogEntry
 from django.contrib.auth.models import Permission, User
 from django.contrib.messages import get_messages
+from django.contrib.messages.storage.cookie import CookieStorage
 from django.db import transaction
 from django.db.models import F, QuerySet, Window
 from django.db.models.functions import RowNumber
 
-from django_durable import Selection, in_batches, step, workflow
+from django_durable import Selection, control, in_batches, step, workflow
 from django_durable.admin import batch_action, enqueue_selection
 from django_durable.exceptions import InvalidOption, WorkflowIDInUse
-from django_durable.models import Event, StreamEntry, WorkflowStatus
+from django_durable.models import Event, Queue, StreamEntry, WorkflowStatus
 from django_durable.testing import drain, eager, fail_step, shift
 from tests.testapp.models import Ledger
 
@@ -241,6 +242,33 @@ def test_batch_action_is_refused_while_it_is_still_working_on_the_same_rows(
     assert "Started" in submit(bob)
     assert drain() == 2
     assert "Started" in submit(ann)
+
+
+def test_two_users_may_each_select_all_of_their_own_rows(client, monkeypatch):
+    users = admin.site.get_model_admin(User)
+    monkeypatch.setattr(users, "actions", [batch_action(workflow(name="test.welcome")(lambda users: None))])
+    monkeypatch.setattr(users, "get_queryset", lambda request: User.objects.filter(pk=request.user.pk))
+    for name in ("ann", "bob"):
+        client.force_login(user := User.objects.create_superuser(name))
+        form = {"action": "test.welcome", "select_across": 1, "_selected_action": [user.pk]}
+        client.post("/admin/auth/user/", form)
+    assert WorkflowStatus.objects.count() == 2
+
+
+def test_code_may_call_a_batch_action_for_several_querysets(rf, admin_user, change):
+    request = rf.post("/")
+    request.user, request._messages = admin_user, CookieStorage(request)
+    for name in ("chosen", ""):
+        batch_action(change)(admin.ModelAdmin(Ledger, admin.site), request, Ledger.objects.filter(step=name))
+    assert WorkflowStatus.objects.count() == 2
+
+
+def test_the_run_of_a_batch_action_can_move_to_another_queue(admin_client, admin_user, change, monkeypatch):
+    monkeypatch.setattr(admin.site.get_model_admin(User), "actions", [batch_action(change)])
+    admin_client.post("/admin/auth/user/", {"action": change.name, "_selected_action": [admin_user.pk]})
+    Queue.objects.create(name="bulk")
+    control.resume(WorkflowStatus.objects.get().pk, queue="bulk")
+    assert WorkflowStatus.objects.get().queue == "bulk"
 
 
 def test_batch_action_shows_the_reason_when_its_enqueue_is_rejected(
