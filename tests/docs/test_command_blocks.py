@@ -306,7 +306,7 @@ async def restock(port):
 
 
 @pytest.fixture
-def stuck_run(project_of_the_readme, monkeypatch):
+def stuck_run(new_project, monkeypatch):
     """A run in a worker process, in which a sync and an async step wait for a server that never answers."""
     write_file(Path(), STUCK)
     monkeypatch.setenv("PYTHONPATH", PYTHONPATH)

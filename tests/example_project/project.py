@@ -60,8 +60,8 @@ class Shop(NamedTuple):
         status, output = self.run("shell", "--command", code)
         assert status == 0, output
 
-    def finish_runs(self) -> list[str]:
-        """Run a worker until every run has ended, and return its warnings about the project's code."""
+    def finish_runs(self, *, waiting: list[tuple[str, str, str]] | None = None) -> list[str]:
+        """Run a worker until only the `waiting` runs are left. Return its warnings about the shop's code."""
         log = self.files / "worker.log"
         command = [sys.executable, MANAGE, "run_queues", "--no-reload", "--no-scheduler", "--format=json"]
         environ = self.environ({"SHOP_GATEWAY_SECONDS": "0"})
@@ -72,7 +72,7 @@ class Shop(NamedTuple):
         ):
             try:
                 deadline = time.monotonic() + 240
-                while runs := self.query(unfinished):
+                while (runs := self.query(unfinished)) != (waiting or []):
                     assert worker.poll() is None, log.read_text()
                     assert time.monotonic() < deadline, runs
                     time.sleep(0.2)

@@ -129,7 +129,9 @@ assert not missing, missing
 @only_if_thorough
 def test_a_worker_has_no_warnings_about_the_code_of_any_workflow(shop: Shop) -> None:
     assert shop.run("migrate")[0] == 0
-    for requests in (ENQUEUE_EVERYTHING, APPROVE_REFUND, RESEND_EMAIL):
+    shop.shell(ENQUEUE_EVERYTHING)
+    assert shop.finish_runs(waiting=[("question", "shop.support", "WAITING")]) == []
+    for requests in (APPROVE_REFUND, RESEND_EMAIL):
         shop.shell(requests)
         assert shop.finish_runs() == []
     shop.shell(CHECK_THAT_EVERYTHING_RAN)

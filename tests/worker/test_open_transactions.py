@@ -277,7 +277,8 @@ def test_a_run_with_a_locked_parent_does_not_keep_others_from_timing_out(column)
     with left_open(control.set_priority, waiting, 1):
         assert cancel_overdue("default", batch=1).total == 1
         assert other.status == Status.CANCELLED
-    assert cancel_overdue("default").total == 1
+    overdue = cancel_overdue("default")
+    assert overdue.timed_out + overdue.expired == ("child",)
     assert waiting.record.wake_at is not None
 
 

@@ -140,7 +140,7 @@ class Trial:
         call_command("durable_runs", "export", self.run.id, stdout=document)
         file = self.folder / "run.json"
         file.write_text(document.getvalue())
-        self.run.cancel()
+        self.run.cancel(cascade=False)  # Only this run is replaced by its copy.
         self.run.delete()
         call_command("durable_runs", "import", str(file), stdout=StringIO())
         self.run.resume()
