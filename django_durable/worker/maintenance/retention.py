@@ -16,7 +16,7 @@ from django.db.models import ForeignKey, ManyToOneRel
 
 from django_durable.core.states import FINAL, Status
 from django_durable.database import statements
-from django_durable.database.retry import bounded_transaction
+from django_durable.database.retry import bounded_transaction, transaction
 from django_durable.database.statements import plain_array, text_array
 from django_durable.models import WorkflowStatus
 
@@ -89,7 +89,9 @@ class Pruner:
         rules = self.list_rules()
         referenced = text_array(run for _, found in find_references(None, self.using) for run in found)
         params = {**_build_params(rules), "referenced": referenced}
-        counts: dict[int, int] = dict(statements.fetch("select_prunable_counts", params, self.using))
+        with transaction(self.using):
+            statements.fetch("set_no_jit", {}, self.using)
+            counts: dict[int, int] = dict(statements.fetch("select_prunable_counts", params, self.using))
         return {rule: counts.get(position, 0) for position, rule in enumerate(rules, 1)}
 
     def run_once(self) -> Pruned:
