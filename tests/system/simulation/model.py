@@ -325,7 +325,10 @@ class Model:
             return
         elif run.status == "CANCELLED":
             # The id of a descendant extends its ancestor's, unless a task has enqueued it.
-            cancelled = tuple(self.cancelled)
+            timed_out = (
+                each.id for each in self.state.runs.values() if each.status == "CANCELLED" and each.is_overdue
+            )
+            cancelled = (*self.cancelled, *timed_out)
             if not (
                 run.is_overdue or run.id.startswith(cancelled) or (run.parent or "").startswith(cancelled)
             ):
