@@ -275,7 +275,9 @@ MUTANTS = {
         ("notify",),
     ),
     "mismatch-starts-undo": Mutant(
-        in_python(faults, "has_undos", lambda *_: False), "undone because of a deploy", ("deploy",)
+        in_python(outcome, "must_wait_for_deploy", lambda *_, **__: False),
+        "undone because of a deploy",
+        ("deploy",),
     ),
     "broken-replay-starts-undo": Mutant(
         in_python(WorkflowBody, "find_mismatch", lambda *_, **__: None),
