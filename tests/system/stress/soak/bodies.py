@@ -18,7 +18,7 @@ SECONDS = {"step": 0.05, "slow": 2.0, "atomic": 0.05, "isolated": 0.3}
 SLEEPS = {"nap": 0.2, "sleep": 1.5}  # below and above SUSPEND_AFTER
 
 
-# When an execution began, and the value of its last step. A replay doesn't compare a datetime.
+# When an execution began, and the value of its last step. The time differs in each replay.
 Origin = tuple[datetime, str]
 
 
@@ -45,21 +45,21 @@ def begin(label: str, origin: Origin) -> str:
     return value
 
 
-@step
+@step(ignore_changes=["origin"])
 def plain(label: str, origin: Origin, seconds: float) -> str:
     value = begin(label, origin)
     time.sleep(seconds)
     return value
 
 
-@step
+@step(ignore_changes=["origin"])
 async def awaited(label: str, origin: Origin, seconds: float) -> str:
     value = begin(label, origin)
     await asyncio.sleep(seconds)
     return value
 
 
-@step(atomic=True)
+@step(atomic=True, ignore_changes=["origin"])
 def atomic(label: str, origin: Origin, seconds: float) -> str:
     from tests.testapp.models import Ledger
 
@@ -69,7 +69,7 @@ def atomic(label: str, origin: Origin, seconds: float) -> str:
     return value
 
 
-@step(isolated=True)
+@step(isolated=True, ignore_changes=["origin"])
 def isolated(label: str, origin: Origin, seconds: float) -> str:
     value = begin(label, origin)
     time.sleep(seconds)
