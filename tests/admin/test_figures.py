@@ -23,7 +23,7 @@ from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.support.commands import durable_limits
 from tests.support.stopped_runs import stop_at_changed_arguments
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 FRONT = "/admin/durable/"
 LIST = f"{FRONT}workflowstatus/"
@@ -78,7 +78,6 @@ def stick(keys, behind=1, **options):
     drain()
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("new_tables")
 def test_a_large_cancel_does_not_hide_the_successes(admin_client):
     insert_many("mail", Status.SUCCESS, 1200, minutes_ago=9)
@@ -90,7 +89,6 @@ def test_a_large_cancel_does_not_hide_the_successes(admin_client):
     assert "1,200 succeeded" in call("durable_status")
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("new_tables")
 def test_many_failures_of_one_job_do_not_hide_those_of_another(admin_client):
     insert_many("mail", Status.ERROR, 3, minutes_ago=9)
@@ -156,7 +154,6 @@ def test_a_silent_worker_links_to_the_runs_that_it_counts(admin_client):
     ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("keys", "named"), [(14, 14), (25, 25), (27, 25)])
 def test_every_stuck_key_is_named_or_the_list_says_that_there_are_more(admin_client, keys, named):
     ExecutorFactory()
@@ -169,7 +166,6 @@ def test_every_stuck_key_is_named_or_the_list_says_that_there_are_more(admin_cli
     assert len(stuck.samples) == keys
 
 
-@pytest.mark.slow
 def test_queues_that_were_not_explained_are_not_said_to_wait_for_a_slot(admin_client):
     ExecutorFactory()
     for number in range(26):

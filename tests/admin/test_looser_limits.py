@@ -14,7 +14,7 @@ from tests.admin.rendered_forms import RenderedForm, list_messages
 from tests.support.commands import durable_limits
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 LIMITS = "/admin/durable/limit/"
 MINUTE = timedelta(minutes=1)

@@ -24,7 +24,7 @@ from tests.factories import StepFactory, WorkflowFactory
 from tests.support.commands import read_trends, trends
 from tests.support.reads import record_reads
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 HOUR = 60 * 60
 PAGE = "/admin/durable/workflowstatus/trends/"
@@ -254,7 +254,6 @@ def test_a_burst_in_one_period_does_not_thin_out_the_schedules_of_the_other(monk
     assert (job["previous"]["runs"], job["current"]["runs"]) == (pytest.approx(2000, rel=0.2), 5)
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("new_tables", "few_counted")
 def test_the_sample_is_chosen_through_indexes():
     insert_many("shop.busy", 20_000)
@@ -274,7 +273,6 @@ def fail_every(name, nth):
     WorkflowStatus.objects.filter(pk__in=list(ids)[::nth]).update(status=Status.ERROR, error="{}", attempt=1)
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("new_tables")
 def test_a_busy_job_does_not_crowd_out_the_others(admin_client):
     for name, count in (("busy", 27_000), ("flaky", 200), ("broken", 120)):
@@ -299,7 +297,6 @@ def test_a_busy_job_does_not_crowd_out_the_others(admin_client):
     )
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("new_tables")
 def test_failures_are_counted_in_full_if_the_successes_are_counted_from_a_sample():
     for name, count in (("busy", 20_000), ("rare", 30), ("cancelled", 5000)):
@@ -345,7 +342,6 @@ def test_the_page_says_how_many_rows_it_leaves_out(admin_client, monkeypatch):
     assert "2 more rows" in admin_client.get(PAGE).text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("shift", [1, -1], ids=["spring", "autumn"])
 def test_weeks_have_the_same_length_across_a_change_of_the_clocks(admin_client, monkeypatch, shift):
     now = datetime.now(UTC)

@@ -33,7 +33,7 @@ from django_durable.tasks import task
 from django_durable.testing import advance, drain
 from tests.testapp.models import Ledger
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 TOKEN = "dummy4Zq81LmT0pXw73Rk"
 URL = f"https://shop.example/feed?cursor={TOKEN}"

@@ -11,7 +11,7 @@ from django_durable import Status, recv, send, step, workflow
 from django_durable.testing import drain
 from tests.support.lenient_runs import begin_in_0_12
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 @dataclass

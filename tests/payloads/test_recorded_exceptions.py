@@ -38,6 +38,8 @@ from tests.payloads import broken, stored
 from tests.payloads.stored import Quiet
 from tests.support.sizes import size
 
+pytestmark = pytest.mark.slow
+
 
 def caught(error):
     """The same exception, after it was raised."""
@@ -327,14 +329,12 @@ def test_a_huge_message_is_truncated_in_the_middle_and_the_error_keeps_its_type(
     assert type(restore(text)) is ValueError
 
 
-@pytest.mark.slow
 def test_an_oversized_exception_argument_is_left_out_and_named_in_a_note():
     back = again(ValueError(["a" * 10**8]))
     assert (type(back), isinstance(back.args[0][0], str)) == (ValueError, False)
     assert "part of args[0] (list)" in back.__notes__[0]
 
 
-@pytest.mark.slow
 def test_an_oversized_exception_attribute_is_reported_even_if_a_small_one_follows_it():
     error = ValueError()
     error.large, error.small = [str(number) * 10**6 for number in range(200)], 1

@@ -146,6 +146,7 @@ def test_a_resumed_run_can_time_out_again(run):
         drain()
 
 
+@pytest.mark.slow
 def test_a_resumed_child_brings_back_its_own_descendants(run, stop):
     stop(run)
     assert control.resume("ship") == ["ship", "pack"]
@@ -165,6 +166,7 @@ def test_runs_that_were_cancelled_together_are_resumed_with_their_parent(run):
     assert control.resume(run) == ["order", "ship", "pack"]
 
 
+@pytest.mark.slow
 def test_a_filter_resumes_descendants_only_with_their_parent(run, stop):
     stop(run)
     assert "1 cancelled with their parent" in command("resume", "--name", ship.name, "--noinput")
@@ -179,6 +181,7 @@ def test_a_rewind_leaves_the_children_whose_start_it_deletes(run):
     assert statuses("ship", "pack") == [Status.CANCELLED] * 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("forks_first", [False, True])
 def test_a_fork_keeps_the_children_of_its_cancelled_original(run, forks_first):
     if not forks_first:
@@ -191,6 +194,7 @@ def test_a_fork_keeps_the_children_of_its_cancelled_original(run, forks_first):
     assert fork.result() == "parcel"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("forks_first", [False, True])
 def test_a_fork_stops_and_resumes_the_children_that_it_has_kept(run, stop, forks_first):
     if not forks_first:

@@ -19,7 +19,7 @@ from tests.support.turns import claim
 from tests.support.worker_jobs import enforce_deadlines, free_slot
 from tests.testapp.models import Customer
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 done = []
 failing = set()

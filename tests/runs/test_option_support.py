@@ -19,6 +19,8 @@ from django_durable.tasks import task
 from django_durable.tasks.declaration import DurableTask, UsingOptions
 from django_durable.testing import drain
 
+pytestmark = pytest.mark.slow
+
 LATER = datetime(2200, 1, 1, tzinfo=UTC)
 DAY = timedelta(days=1)
 SAMPLES = {

@@ -13,7 +13,7 @@ from django_durable.runs.order import sort_by_turn
 from django_durable.testing import advance, drain, shift
 from tests.support.commands import command
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 HOUR = 3600
 RUNS = "/admin/durable/workflowstatus/"

@@ -20,7 +20,7 @@ from tests.support.declarations import undeclare
 from tests.support.modules import make_module
 from tests.support.worker_jobs import fire_schedules
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 SOURCE = """
     from django_durable.tasks import task

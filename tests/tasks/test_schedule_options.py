@@ -14,7 +14,7 @@ from django_durable.testing import drain
 from tests.support.billing import deploy  # noqa: F401
 from tests.testapp.models import Customer, Order
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 def start():

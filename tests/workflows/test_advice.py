@@ -10,7 +10,7 @@ from django_durable.testing import advance
 from tests.support.declarations import undeclare
 from tests.testapp.models import Ledger, Owner
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 TOKEN = "a-very-secret-token-0123456789"
 

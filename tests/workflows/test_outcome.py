@@ -24,6 +24,8 @@ from tests.support.lenient_runs import make_lenient
 from tests.support.worker_jobs import end_delays
 from tests.testapp.workflows import echo
 
+pytestmark = pytest.mark.slow
+
 
 @workflow(name="outcomes.raise")
 def raise_it(make):
@@ -48,7 +50,6 @@ ERRORS: dict[str, BaseException] = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("make", ERRORS)
 def test_any_exception_in_a_workflow_fails_its_run_and_the_worker_continues(drain, make):
     run = raise_it.enqueue(make)
@@ -62,7 +63,6 @@ def test_any_exception_in_a_workflow_fails_its_run_and_the_worker_continues(drai
         assert raised.value.path.endswith(make)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("make", ERRORS)
 def test_any_exception_in_a_step_is_recorded_and_reaches_the_workflow_once(drain, make):
     hits = []

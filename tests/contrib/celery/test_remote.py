@@ -15,6 +15,8 @@ from django_durable import models, workflow
 from django_durable.testing import drain
 from tests.contrib.celery.project import echo, flaky, limited
 
+pytestmark = pytest.mark.slow
+
 PONG = {"ok": "pong"}
 
 

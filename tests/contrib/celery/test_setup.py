@@ -25,6 +25,8 @@ from tests.docs.blocks import blocks
 from tests.support.waiting import LONGEST
 from tests.support.workers import _environment
 
+pytestmark = pytest.mark.slow
+
 
 class Conditional(schedule):
     pass
@@ -292,7 +294,6 @@ def test_celery_monitoring_events_are_dropped_with_a_warning_and_the_task_is_sti
     assert "events are dropped" in caplog.text
 
 
-@pytest.mark.slow
 def test_celerys_test_worker_fails_immediately_and_suggests_drain():
     code = (
         "import django; django.setup()\n"

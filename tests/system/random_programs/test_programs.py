@@ -12,7 +12,7 @@ from tests.system.random_programs.grammar import generate
 from tests.system.random_programs.trials import Trials
 from tests.system.random_programs.workflows import TASKS
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 ONCE_FAILED = (1045, 2228, 2937, 3061)  # seeds
 MANY = draw_seeds([*range(15, 50), *ONCE_FAILED], thorough=300)
@@ -42,7 +42,6 @@ def test_a_few_programs_end_as_predicted(trials):
     check(trials, range(15))
 
 
-@pytest.mark.slow
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("first", range(0, len(MANY), PER_TEST))
 def test_many_programs_end_as_predicted(trials, first):

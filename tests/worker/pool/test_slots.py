@@ -29,7 +29,7 @@ from tests.support.writers import StandaloneWriter
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 LONGEST = 30
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 somewhere: ContextVar[str] = ContextVar("somewhere", default="nowhere")

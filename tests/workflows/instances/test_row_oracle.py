@@ -25,7 +25,7 @@ from tests.support.sizes import size
 from tests.testapp.models import Account, Owner
 from tests.workflows.instances.row_programs import ARGUMENTS, MAX_ATTEMPTS, Call, Program, Script, generate
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.rotating]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 class Version(NamedTuple):
@@ -298,26 +298,26 @@ def test_steps_do_the_same_with_instances_as_with_ids():
     compare_with_oracle(range(size(8, thorough=24)), execute_ready=drain)
 
 
-@pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.parametrize("first", range(100, size(200, thorough=300, nightly=3100), 100))
 def test_steps_in_a_worker_do_the_same_with_instances_as_with_ids(first):
     compare_with_oracle(range(first, first + size(10, thorough=100)))
 
 
-@pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.parametrize("first", range(0, size(20, thorough=40, nightly=200), 20))
 def test_isolated_steps_do_the_same_with_instances_as_with_ids(first):
     compare_with_oracle(range(first, first + size(4, thorough=20)), steps=list(STEPS))
 
 
-@pytest.mark.slow
+@pytest.mark.rotating
 def test_the_oracle_does_the_same_when_it_is_replayed():
     compare_with_oracle(
         range(size(4, thorough=20, nightly=100)), steps=list(STEPS), versions=[REPLAYED_ORACLE]
     )
 
 
-@pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.parametrize("seed", [884, 1573, 2305])
 def test_a_refreshed_value_may_be_overwritten_by_saving_another_instance_of_the_row(seed):
     compare_with_oracle(range(seed, seed + 1))

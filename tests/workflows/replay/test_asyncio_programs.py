@@ -12,7 +12,7 @@ from django_durable.worker.in_web_server import BackgroundWorker
 from tests.support.sizes import draw_seeds
 from tests.workflows.replay.asyncio_trials import Trials, choose_programs
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 GLANCE = 0.02
 
 
@@ -43,12 +43,10 @@ def test_a_few_programs_replay_exactly_when_drained(drained):
     drained.check(choose_programs(range(12, 16)))
 
 
-@pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_many_programs_replay_exactly_in_a_worker(in_worker):
     in_worker.check(choose_programs(draw_seeds(range(100, 135), thorough=250)))
 
 
-@pytest.mark.slow
 def test_many_programs_replay_exactly_when_drained(drained):
     drained.check(choose_programs(draw_seeds(range(3000, 3010), thorough=50)))

@@ -15,7 +15,7 @@ from django_durable.testing import adrain, drain, fail_step, shift
 from tests.support.event_loop import worker  # noqa: F401
 from tests.support.lenient_runs import begin_in_0_12
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 HOUR = 3600
 done: list[object] = []
 seen: list[object] = []
@@ -369,7 +369,6 @@ class TestSuspensions:
         assert control.replay(run).fits
 
     @pytest.mark.parametrize("again", ["retry", "rewind", "fork"])
-    @pytest.mark.slow
     def test_the_timer_starts_afresh_when_the_wait_is_repeated(self, wait, again):
         run = enqueue_limited(wait)
         shift(HOUR)

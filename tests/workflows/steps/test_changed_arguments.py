@@ -88,6 +88,7 @@ def test_a_change_that_is_not_returned_is_refused_once_the_result_is_recorded(ex
     assert [each.value() for each in run.steps()] == ["receipt"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("error", [ConnectionError(), Snooze(0)])
 @pytest.mark.parametrize("kind", ["dict", "nested", "dataclass"])
 def test_each_attempt_gets_the_original_and_only_the_result_has_the_change(execute, kind, error):
@@ -104,6 +105,7 @@ def test_each_attempt_gets_the_original_and_only_the_result_has_the_change(execu
     assert execute(change_and_fail_once, build, max_attempts=2, interval=0).result() == (changed, build())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("build", "use"),
     [

@@ -172,6 +172,7 @@ def test_raising_a_rate_limit_starts_waiting_steps_sooner(charge, calls, change)
     assert sorted(calls) == list(range(12))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", ["lift", "clear", "set"])
 def test_a_limit_change_just_before_suspension_still_wakes_the_run(any_charge, monkeypatch, change):
     if change == "lift":
