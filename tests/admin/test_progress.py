@@ -13,7 +13,7 @@ from tests.support.run_page import page, rows, shown, times
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 @pytest.fixture

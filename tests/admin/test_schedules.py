@@ -17,7 +17,7 @@ from django_durable.testing import drain
 from tests.admin.rendered_forms import RenderedForm, list_messages
 from tests.factories import ExecutorFactory
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 LIST = "/admin/durable/schedule/"
 FORM = {

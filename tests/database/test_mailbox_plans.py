@@ -9,7 +9,11 @@ from django_durable import arecv, recv, send, workflow
 from django_durable.testing import drain
 from tests.support.reads import record_reads
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("new_tables")]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.django_db(transaction=True),
+    pytest.mark.usefixtures("new_tables"),
+]
 
 URGENT, ROUTINE = 10, 150
 

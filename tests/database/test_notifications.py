@@ -19,7 +19,7 @@ from tests.support.still_clock import StillClock
 from tests.support.throttles import allow_notifications
 from tests.testapp.workflows import echo
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture(autouse=True)

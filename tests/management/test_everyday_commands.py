@@ -23,7 +23,7 @@ from tests.admin.runs import PARKED, altered, run_in
 from tests.factories import ExecutorFactory, QueueFactory
 from tests.support.commands import call_confirmed
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 def command(name, *arguments):

@@ -14,7 +14,7 @@ from django_durable.models import Executor
 from django_durable.tasks import task
 from django_durable.testing import advance, drain
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 started = []
 interrupted = threading.Event()
@@ -114,8 +114,8 @@ async def async_workflow(number):
         (sync_workflow, [], Status.ERROR),
         (async_workflow, [], Status.ERROR),
         # Async code never sees the exception, so it is cut off as in a crash, after a second.
-        pytest.param(async_task, [0], Status.SUCCESS, marks=pytest.mark.slow),
-        pytest.param(async_once_task, [], Status.ERROR, marks=pytest.mark.slow),
+        (async_task, [0], Status.SUCCESS),
+        (async_once_task, [], Status.ERROR),
     ],
 )
 def test_ctrl_c_ends_the_call_and_leaves_the_other_runs_to_the_next_one(job, repeated, status, execute):

@@ -228,6 +228,7 @@ def test_a_step_cancelled_while_running_is_undone_after_it_returns(shop):
     assert (shop.log, run.steps()) == (["DELAYED while charging", "refund 7"], [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["reserve", "charge", "refund", "release"])
 def test_a_crash_repeats_only_the_step_that_it_interrupts(shop, name):
     with crash_at(f"shop.{name}", when="after"):
@@ -312,6 +313,7 @@ def test_a_quarantined_run_can_be_resumed(shop, settings):
     assert (run.status, shop.log[2:]) == (Status.SUCCESS, ["charge 7"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("reserves", [True, False])
 def test_only_steps_since_the_last_continue_as_new_are_undone(shop, reserves):
     @workflow
@@ -349,6 +351,7 @@ def test_a_failed_undo_step_blocks_the_remaining_undos_until_it_is_retried(shop)
     assert shop.log[3:] == UNDONE
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("then", ["wait", "succeed"])
 def test_an_imported_run_can_be_continued_and_undone(shop, tmp_path, then):
     run = shop.buy.enqueue(7, then)
@@ -372,6 +375,7 @@ def test_on_duplicate_replace_starts_the_new_run_after_the_old_runs_undos_and_fa
     assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED", "reserve 8", "charge 8"]
 
 
+@pytest.mark.slow
 def test_a_worker_that_lacks_the_code_of_an_undo_step_delays_the_undo_instead_of_failing_it(
     shop, monkeypatch
 ):
@@ -387,6 +391,7 @@ def test_a_worker_that_lacks_the_code_of_an_undo_step_delays_the_undo_instead_of
     assert shop.log[2:] == [*UNDONE, "close CANCELLED"]
 
 
+@pytest.mark.slow
 def test_the_undos_of_an_earlier_run_with_the_same_id_are_ignored(shop, execute):
     shop.buy.using(id="order").enqueue(1, "succeed")
     drain()
@@ -399,6 +404,7 @@ def test_the_undos_of_an_earlier_run_with_the_same_id_are_ignored(shop, execute)
 # After the undo
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("verb", "then"), [("retry", "fail"), ("rewind", "fail"), ("resume", "wait")])
 def test_an_undone_run_cannot_be_restarted(shop, verb, then):
     run = shop.buy.enqueue(7, then)
@@ -436,6 +442,7 @@ def test_a_run_with_undos_can_be_forked_only_from_step_1_and_not_while_it_is_bei
     assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED"]
 
 
+@pytest.mark.slow
 def test_a_fork_made_by_an_older_release_fails_if_it_copied_undoable_steps(shop):
     run = shop.buy.enqueue(7, "wait")
     drain()
@@ -463,6 +470,7 @@ def test_pruning_keeps_a_run_until_its_undos_and_failure_handlers_have_succeeded
     assert (WorkflowStatus.objects.count(), Undo.objects.count()) == (0, 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("next_id", ["order", "another"])
 def test_the_undo_of_a_deleted_run_fails_and_leaves_a_new_run_with_its_id_alone(shop, next_id):
     run = shop.buy.using(id="order").enqueue(7, "wait")

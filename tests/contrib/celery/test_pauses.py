@@ -11,6 +11,8 @@ from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
 from tests.contrib.celery.project import add, calls, echo, flaky, total
 
+pytestmark = pytest.mark.slow
+
 
 def test_a_chord_waits_for_a_paused_member_without_calling_its_errback():
     control.pause_workflows("add")
@@ -46,7 +48,6 @@ def test_pausing_a_celery_task_does_not_block_a_workflow_with_the_same_name():
     assert drain() == 1
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_worker_starts_a_task_when_the_pause_on_its_limit_key_expires():
     run = retrieve(add.delay(1, 2).id)
@@ -78,7 +79,6 @@ def test_a_hold_on_a_mistyped_task_warns_but_takes_effect(capsys):
     assert "celery:flakey" in read_holds("default")
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_worker_leaves_a_task_alone_while_it_is_paused_in_the_admin(admin_client):
     pauses = "/admin/durable/queue/pauses/"

@@ -19,7 +19,7 @@ from django_durable.worker.services.monitors import CheckOwnership, ReportBlocke
 from tests.support.event_loop import worker as worker
 from tests.support.waiting import LONGEST
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 tenant: ContextVar[str] = ContextVar("tenant", default="nobody")
 
 
