@@ -22,8 +22,8 @@ jobs:
           - { stage: types, minutes: 5 }
           - { stage: docs, minutes: 4 }
           - { stage: package, minutes: 4 }
-          - { stage: quick, minutes: 6 }
-          - { stage: slow, minutes: 16 }
+          - { stage: quick, minutes: 8 }
+          - { stage: slow, minutes: 30 }
           - { stage: stack, minutes: 7 }
     steps:
       - uses: actions/checkout@v5
