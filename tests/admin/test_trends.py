@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 from django.contrib.auth.models import Permission, User
-from django.core.management import CommandError
+from django.core.management import CommandError, load_command_class
 from django.db import connection
 from django.db.models import F
 from django.urls import reverse
@@ -56,6 +56,13 @@ FROM generate_series(1, %(count)s) AS number, generate_series(1, %(runs)s) AS n,
 def few_counted(monkeypatch):
     """A period is counted from a sample as soon as it is timed from one."""
     monkeypatch.setattr(trends_module, "MAX_COUNTED", 1)
+
+
+@pytest.fixture
+def small_sample(monkeypatch):
+    # If the command were imported later, it would keep the small sample as its default.
+    load_command_class("django_durable", "durable_workflows")
+    monkeypatch.setattr(trends_module, "SAMPLE", 500)
 
 
 def finished(name="shop.job", *, ago=60, work=1, wait=2, **columns):
@@ -206,9 +213,8 @@ def test_a_sample_is_marked_and_includes_scheduled_runs_but_gives_no_figures_for
     assert "rare jobs" in trends("--sample=500")
 
 
-@pytest.mark.usefixtures("new_tables", "few_counted")
-def test_only_the_busiest_schedules_are_sampled_if_there_are_too_many_scheduled_runs(monkeypatch):
-    monkeypatch.setattr(trends_module, "SAMPLE", 500)
+@pytest.mark.usefixtures("new_tables", "few_counted", "small_sample")
+def test_only_the_busiest_schedules_are_sampled_if_there_are_too_many_scheduled_runs():
     insert_many("shop.poll", 4000, schedule="poll")
     insert_many("shop.hourly", 24, schedule="hourly")
     jobs = get_jobs("--sample=500")
@@ -217,9 +223,8 @@ def test_only_the_busiest_schedules_are_sampled_if_there_are_too_many_scheduled_
     assert jobs["shop.poll"]["current"]["runs"] % 9 == 0  # Each run that was read stands for nine.
 
 
-@pytest.mark.usefixtures("new_tables", "few_counted")
-def test_similar_schedules_share_a_sample_that_leaves_out_other_queues_and_rare_occurrences(monkeypatch):
-    monkeypatch.setattr(trends_module, "SAMPLE", 500)
+@pytest.mark.usefixtures("new_tables", "few_counted", "small_sample")
+def test_similar_schedules_share_a_sample_that_leaves_out_other_queues_and_rare_occurrences():
     insert_schedules("customer", count=100, runs=48, every="1 hour")
     insert_schedules("urgent", count=2, runs=48, every="1 hour", queue="urgent")
     insert_schedules("full", count=1, runs=9, every="1 day", work="5 hours")
@@ -233,17 +238,15 @@ def test_similar_schedules_share_a_sample_that_leaves_out_other_queues_and_rare_
     )
 
 
-@pytest.mark.usefixtures("new_tables", "few_counted")
-def test_runs_before_the_periods_do_not_thin_out_the_sample_of_daily_schedules(monkeypatch):
-    monkeypatch.setattr(trends_module, "SAMPLE", 500)
+@pytest.mark.usefixtures("new_tables", "few_counted", "small_sample")
+def test_runs_before_the_periods_do_not_thin_out_the_sample_of_daily_schedules():
     insert_many("shop.busy", 1000)
     insert_schedules("customer", count=480, runs=6, every="1 day")
     assert get_jobs("--sample=500", "--period=hour")["shop.sync"]["current"]["runs"] == 20
 
 
-@pytest.mark.usefixtures("new_tables", "few_counted")
-def test_a_burst_in_one_period_does_not_thin_out_the_schedules_of_the_other(monkeypatch):
-    monkeypatch.setattr(trends_module, "SAMPLE", 500)
+@pytest.mark.usefixtures("new_tables", "few_counted", "small_sample")
+def test_a_burst_in_one_period_does_not_thin_out_the_schedules_of_the_other():
     insert_many("shop.busy", 1000)
     insert_schedules("early", count=2000, runs=1, every="1 hour")
     WorkflowStatus.objects.filter(name="shop.sync").update(
