@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from django_durable import Status
+from django_durable import Status, workflow
 from django_durable.core.states import ACTIVE, BEGUN, FINAL, LABELS, PARKED, TRANSITIONS, sources
 from django_durable.database import sql
+from django_durable.models import WorkflowStatus
 
 COMPARED = re.compile(r"status (?:=|<>) '(\w*)'")
 STATEMENTS = Path(str(sql.__file__)).parent
@@ -63,6 +64,15 @@ def test_comparing_a_status_with_its_name_in_the_admin_is_refused(compare):
         compare(Status.SUCCEEDED, "succeeded")
     assert compare(Status.FAILED, "succeeded") == compare("ERROR", "succeeded")
     assert Status.SUCCEEDED in {"SUCCESS"}
+
+
+@pytest.mark.django_db
+def test_the_status_of_a_record_refuses_its_shown_name_too():
+    run = workflow(name="queued")(lambda: None).enqueue()
+    for status in run.record.status, WorkflowStatus.objects.values_list("status", flat=True).get():
+        assert status == "ENQUEUED"
+        with pytest.raises(TypeError, match=r"Status\.QUEUED"):
+            assert status == "queued"
 
 
 def test_the_name_quarantined_equals_the_stored_value():
