@@ -39,8 +39,8 @@ OTHER_LOOP = "is bound to a different event loop"
 DIFFERS = (
     "Workflow {name!r} did something else when it was replayed: {difference}.\n"
     "A workflow function may depend only on its arguments and on the results of its durable calls. Look for "
-    "a global, a mock, a traceback, the clock or chance, and get that value from a step. If the test itself "
-    "causes the difference, pass replay=False."
+    "a global, an object that a step has changed, a mock, a traceback, the clock or chance, and get that "
+    "value from a step. If the test itself causes the difference, pass replay=False."
 )
 
 
