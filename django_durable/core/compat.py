@@ -254,6 +254,12 @@ def peek_exception(task: asyncio.Task[Any]) -> BaseException | None:
     return getattr(task, "_exception", None)
 
 
+def is_in_as_completed(task: asyncio.Task[Any]) -> bool:
+    """Return whether an unfinished task has been passed to `asyncio.as_completed()`."""
+    callbacks = getattr(task, "_callbacks", None) or ()
+    return any(getattr(each, "__qualname__", "").startswith("_AsCompletedIterator.") for each, _ in callbacks)
+
+
 def list_timer_contexts(loop: asyncio.AbstractEventLoop) -> list[Context] | None:
     """Return the contexts of a loop's pending timers, or None for a loop such as uvloop's that hides them."""
     timers = getattr(loop, "_scheduled", None)

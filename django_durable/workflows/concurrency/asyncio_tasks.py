@@ -120,11 +120,13 @@ class WorkflowTask(NamedHash, asyncio.Task[Any]):
         if step_here.get() is None:
             # A step that a TaskGroup cancels may keep its result only if the task is just that call. In a
             # longer task, the cancellation would move to the next await, which may be in a `finally` block.
-            is_call = getattr(self.get_coro(), "__qualname__", "") == "_adrive"
-            self.is_aborted = is_call and compat.is_called_by_task_group()
+            self.is_aborted = is_durable_call(self) and compat.is_called_by_task_group()
             self.cancellation = asyncio.CancelledError() if msg is None else asyncio.CancelledError(msg)
             if not self.done() and (run := self._get_calling_run()) is not None:
                 run.failures.link(Kind.CANCEL, run.numbering.task, self.scope)
+        if self.scope is not None and is_durable_call(self):
+            self.scope.mark_as_caller()  # The run awaits it, or its call might look as if it were forgotten.
+        self._allow_drop()
         return super().cancel(msg)
 
     def __await__(self) -> Generator[Any, None, Any]:
@@ -144,12 +146,23 @@ class WorkflowTask(NamedHash, asyncio.Task[Any]):
         return super().remove_done_callback(callback)
 
     def _report_look(self) -> None:
-        if self.done() and (run := self._get_calling_run()) is not None:
+        if not self.done():
+            self._allow_drop()
+        elif (run := self._get_calling_run()) is not None:
             run.failures.link(Kind.OUTCOME, self.scope, run.numbering.task)
+
+    def _allow_drop(self) -> None:
+        if self.scope is not None:
+            self.scope.may_be_dropped = True
 
     def _get_calling_run(self) -> WorkflowContext | None:
         run = current_workflow()
         return run if run and self.scope and self.scope.numbering is run.numbering else None
+
+
+def is_durable_call(task: asyncio.Task[Any]) -> bool:
+    """Return whether the task consists of one durable call."""
+    return getattr(task.get_coro(), "__qualname__", "") == "_adrive"
 
 
 def create_task(loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> asyncio.Task[Any]:
@@ -189,13 +202,16 @@ class CountingTaskFactory:
         run.failures.link(Kind.START, starter, own)
         own.may_clean_up = starter is not None and starter.may_clean_up
         own.closes_generator = compat.is_closing_generator(work)
+        if own.closes_generator and run.stop.is_ending:
+            run.branches.has_late_generator = True
         if not run.stop.is_ending and run.numbering.check_becomes_taskless(scope):
             headers = {"headers": json.dumps({TASKLESS_HEADER: True})}
             run.branches.start_background(
                 run.journal.commit_from_loop(Change(run.fence, "update_added_headers", headers))
             )
         frames = [work.cr_frame] if inspect.iscoroutine(work) and work.cr_frame else []
-        if not find_project_line(frames):
+        own.is_own_coroutine = bool(find_project_line(frames))
+        if not own.is_own_coroutine:
             own.line = find_project_line(compat.walk_stack(inspect.currentframe()))
         context = copy_context() if options.get("context") is None else options["context"]
         # If tasks share a context, all but the first get a copy.
@@ -208,6 +224,7 @@ class CountingTaskFactory:
         if isinstance(task, WorkflowTask):
             task.scope = own
         else:  # Another factory's task can't report who looks at it, so assume that its starter does.
+            own.may_be_dropped = True
             task.add_done_callback(lambda _: run.failures.link(Kind.OUTCOME, own, starter), context=Context())
         own.runs_in = task
         run.branches.started(task, own)

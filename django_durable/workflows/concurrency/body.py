@@ -8,21 +8,24 @@ from functools import partial
 from typing import Any
 
 from django_durable.core.run import Wait, from_microseconds
-from django_durable.exceptions import ContinuedAsNew, Suspended
+from django_durable.exceptions import ContinuedAsNew, NeverAwaited, Suspended
 from django_durable.workflows.bodies.workflow import WorkflowBody
 from django_durable.workflows.calls.abandoned_children import drop_lost_children
 from django_durable.workflows.concurrency.asyncio_tasks import tasks_as_branches
 from django_durable.workflows.concurrency.context import AsyncContext
 from django_durable.workflows.concurrency.event_loop import OwnLoopNeeded, WorkflowLoop
+from django_durable.workflows.concurrency.forgotten_tasks import find_forgotten
 from django_durable.workflows.concurrency.lock_waits import schedule_wake
 from django_durable.workflows.concurrency.state import function_here
 from django_durable.workflows.replay.records import ReplayNeeded
 from django_durable.workflows.runtime import threads
+from django_durable.workflows.runtime.refusals import refuse_unawaited
 
 
 class AsyncWorkflowBody(WorkflowBody):
     context_class = AsyncContext
     context: AsyncContext
+    _forgotten_at: str | None = None  # the line of a task that the function has ended without
 
     async def aprepare(self) -> None:
         context = self.context
@@ -41,6 +44,8 @@ class AsyncWorkflowBody(WorkflowBody):
         try:
             with tasks_as_branches(context):
                 value = await super().await_in_time(args, kwargs)
+            if context.stop.reason is None:
+                self._note_forgotten_tasks()
         finally:
             if context.branches.may_race:
                 context.deliveries.close()
@@ -57,6 +62,8 @@ class AsyncWorkflowBody(WorkflowBody):
     async def close_generators(self, error: BaseException) -> None:
         stop, scopes = self.context.stop, self.context.branches.tasks
         stop.has_raised = stop.reason is None
+        if isinstance(stop.reason, ContinuedAsNew):
+            self._note_forgotten_tasks()
         for task, scope in scopes.items():
             scope.may_clean_up = task.cancelling() > 0
         before = set(scopes)
@@ -66,6 +73,13 @@ class AsyncWorkflowBody(WorkflowBody):
             stop.has_raised = False  # Their cleanup may need the other tasks.
             await asyncio.wait(closing)
             stop.has_raised = stop.reason is None
+
+    def _note_forgotten_tasks(self) -> None:
+        branches = self.context.branches
+        if branches.tasks and self.context.rules.awaited_tasks:
+            for task, line in find_forgotten(self.context).items():
+                branches.tasks[task].mark_as_caller()  # It is cancelled even if it has yet to begin.
+                self._forgotten_at = line
 
     async def _cancel_branches(self) -> None:
         """Cancel and await the asyncio tasks that made durable calls and outlived the workflow function.
@@ -94,8 +108,12 @@ class AsyncWorkflowBody(WorkflowBody):
             await threads.in_thread(context.store_retry_state)
 
     def check_end(self, error: BaseException | None) -> None:
+        context = self.context
+        # The tasks may belong to a generator, which cancels them only after the function has ended.
+        if self._forgotten_at is not None and not context.branches.has_late_generator:
+            refuse_unawaited(context, NeverAwaited(context.run.name, None, self._forgotten_at))
         if not isinstance(error, ContinuedAsNew | None):
-            self.context.activity.unawaited.clear()  # The error may have kept it from awaiting them.
+            context.activity.unawaited.clear()  # The error may have kept it from awaiting them.
         super().check_end(error)
 
     def complete_wait(self, wait: Wait) -> Wait:

@@ -64,7 +64,9 @@ class Branches:
     stays_until: float = 0.0  # the monotonic time until which a wait for a lock postpones the suspension
     at_gate: list[TaskScope] = field(default_factory=list)  # the scopes whose steps may not begin yet
     has_cancelled_task: bool = False
+    has_failed_task: bool = False
     has_refused: bool = False  # whether a task has begun a call after the function raised
+    has_late_generator: bool = False  # whether the function has left an async generator for the loop to close
     # For each task whose cancellation came too late for its last call, the error and the number of requests
     # that preceded it.
     postponed: dict[asyncio.Task[Any], tuple[asyncio.CancelledError, int]] = field(default_factory=dict)
@@ -104,11 +106,12 @@ class Branches:
         self.tasks[task] = scope
         task.add_done_callback(self._on_task_done)
 
-    def record_call(self) -> None:
+    def record_call(self, *, is_wait: bool) -> None:
         """Note that the current asyncio task has awaited a durable call, so that `get_callers()` lists it."""
         task = asyncio.current_task()
         if task is not None and task in self.tasks:
             self.tasks[task].mark_as_caller()
+            self.tasks[task].may_be_dropped |= is_wait
 
     def get_callers(self) -> set[asyncio.Task[Any]]:
         """Return the unfinished asyncio tasks that have made or awaited a durable call, such as a step."""
@@ -179,6 +182,7 @@ class Branches:
         scope = self.tasks.pop(task)
         scope.runs_in = None
         scope.error = compat.peek_exception(task)
+        self.has_failed_task |= scope.error is not None
         if scope.error is None and not task.cancelled():
             value = asyncio.Task.result(task)  # A `WorkflowTask` would report its own method as a look.
             scope.error = value if issubclass(type(value), BaseException) else None

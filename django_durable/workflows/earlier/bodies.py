@@ -16,6 +16,7 @@ from django_durable.workflows.state.rules import Rules
 
 RULES_OF_0_12 = Rules(
     no_effects=False,
+    awaited_tasks=False,
     unchanged_arguments=False,
     saved_results=False,
     confirm_unsaved=compare_with_row,

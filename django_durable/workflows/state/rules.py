@@ -17,6 +17,7 @@ class Rules(NamedTuple):
     needs_workflow: bool = True  # Only a workflow function can wait, or call a step that needs its record.
     own_thread: bool = True  # The threads of a workflow function can't make durable calls.
     awaited_calls: bool = True  # It awaits every coroutine of a durable call.
+    awaited_tasks: bool = True  # Nor does it return or restart while an asyncio task is still at work.
     recorded_calls: bool = True  # Its enqueues of tasks are recorded, and it can't call what isn't.
     unchanged_arguments: bool = True  # A step returns each list, dict or dataclass that it changes.
     saved_results: bool = True  # It saves its changes to the rows that it has queried and returns.
