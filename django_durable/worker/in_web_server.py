@@ -24,8 +24,8 @@ lazy from django_durable.worker.worker import Worker, check_gevent
 GRACE = 10.0  # seconds beyond the shutdown timeout
 SHUTDOWN_TIMEOUT = 20.0  # seconds; gunicorn and Kubernetes kill a process after 30
 NO_LIFESPAN = (
-    "This server sends no ASGI lifespan events, so the worker cannot drain when the server stops. Its runs "
-    "will be recovered after its lease has expired. Enable lifespan events to avoid this."
+    "The worker gets no ASGI lifespan events, so it cannot drain when the server stops, and the steps in "
+    "progress will be repeated. Enable lifespan events, and wrap the outermost application in with_worker()."
 )
 
 Application = Callable[[Any, Any, Any], Awaitable[None]]
@@ -80,7 +80,7 @@ class BackgroundWorker:
 
 
 def with_worker(application: Application, **options: Any) -> Application:
-    """Wrap an ASGI application so that a worker runs from the server's startup to its shutdown.
+    """Wrap the outermost ASGI application so that a worker runs from the server's startup to its shutdown.
 
     The options are those of `BackgroundWorker`. If the server sends no lifespan events, the worker starts
     with the first request.
