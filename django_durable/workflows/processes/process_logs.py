@@ -284,7 +284,7 @@ def _handle_line(line: bytes) -> None:
     try:
         delivery = json.loads(line)
     except ValueError:  # The code has forked, and two of its processes wrote long lines at once.
-        logger.warning("An isolated process sent a garbled log record: %r", line)
+        logger.warning("An isolated process sent a garbled log record of %d bytes", len(line))
         return
     try:
         if "handler" in delivery:
