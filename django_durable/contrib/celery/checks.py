@@ -192,8 +192,14 @@ def _find_ignored_receivers(app: Any) -> Iterator[CheckMessage]:
     for name, entry in support.SIGNALS.items():
         is_sent = name == "beat_init" and not beat.replaces_beat(app)
         for receiver in () if is_sent else list_receivers(getattr(signals, name)):
-            if not (module := getattr(receiver, "__module__", "")).startswith(KNOWN_RECEIVERS):
-                yield _report_ignored(f"the receiver of Celery's signal {name} in {module}", entry.hint)
+            if (module := getattr(receiver, "__module__", "")).startswith(KNOWN_RECEIVERS):
+                continue
+            what = f"the receiver of Celery's signal {name} in {module}"
+            if entry.is_error:  # It has its own id, so that silencing a harmless receiver hides nothing else.
+                hint = f"{entry.hint} Silence this check if your tasks don't depend on the receiver."
+                yield Error(f"`run_queues` would ignore {what}.", hint, id="durable.E038")
+            else:
+                yield _report_ignored(what, entry.hint)
 
 
 def _find_ignored_bootsteps(app: Any) -> Iterator[CheckMessage]:

@@ -1,8 +1,8 @@
 """The settings, task options, signals and remote commands of Celery that the adapter doesn't support.
 
 A system check or an exception reports them, with a hint on what to use instead. The check is an error if the
-name decides which tasks execute, or how often. All other names have their usual effect, or tune something
-that doesn't exist here. A test lists those, and fails if Celery has gained one.
+name decides which tasks execute or how often, or may set up what they need. All other names have their usual
+effect, or tune something that doesn't exist here. A test lists those, and fails if Celery has gained one.
 """
 
 from collections.abc import Callable
@@ -86,8 +86,8 @@ TASK_OPTIONS = {
 
 SIGNALS = {
     **reported("after_setup_logger after_setup_task_logger setup_logging", LOGGING),
-    **reported("beat_embedded_init beat_init celeryd_after_setup celeryd_init", ON_START),
-    **reported("worker_before_create_process worker_init worker_ready", ON_START),
+    **reported("beat_embedded_init beat_init worker_before_create_process", ON_START),
+    **refused("celeryd_after_setup celeryd_init worker_init worker_ready", ON_START),
     **reported("worker_shutdown worker_shutting_down", ON_STOP),
     **reported("heartbeat_sent", "Use `run_queues --heartbeat-file`."),
     **reported("task_received", "Use task_prerun."),

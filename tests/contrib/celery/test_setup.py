@@ -260,15 +260,35 @@ def test_unsupported_signals_and_bootsteps_added_by_task_modules_are_logged(new_
         pass
 
     def import_tasks(**_):
-        signals.worker_ready.connect(announce)
+        signals.worker_shutdown.connect(announce)
         app.steps["worker"].add(bootsteps.Step)
 
     app = new_app()
     app.on_after_finalize.connect(import_tasks)
     migrate()
-    signals.worker_ready.disconnect(announce)
-    assert "worker_ready" in caplog.text
+    signals.worker_shutdown.disconnect(announce)
+    assert "worker_shutdown" in caplog.text
     assert "bootsteps" in caplog.text
+
+
+@pytest.mark.parametrize(
+    ("name", "is_silenced"), [("worker_init", False), ("worker_ready", False), ("celeryd_init", True)]
+)
+def test_a_start_signal_whose_receiver_may_prepare_the_tasks_is_refused(
+    new_app, settings, request, name, is_silenced
+):
+    def load_rates(**_):
+        pass
+
+    def import_tasks(**_):
+        getattr(signals, name).connect(load_rates)
+
+    request.addfinalizer(lambda: getattr(signals, name).disconnect(load_rates))
+    settings.SILENCED_SYSTEM_CHECKS = ["durable.E038"] if is_silenced else []
+    new_app().on_after_finalize.connect(import_tasks)
+    refusal = pytest.raises(ImproperlyConfigured, match=rf"E038.*{name}.*worker_process_init")
+    with nullcontext() if is_silenced else refusal:
+        migrate()
 
 
 @pytest.mark.parametrize(
