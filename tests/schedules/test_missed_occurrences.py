@@ -97,6 +97,72 @@ def test_the_migrate_of_another_service_loses_no_occurrence_of_a_running_workers
     assert fire_after(3 * DAY) == 3
 
 
+def deploy_without_the_schedule(report):
+    """Migrate from code that lacks a daily schedule, while a worker that declares it is running."""
+    schedule(every=DAY, catch_up="all")(report)
+    migrate()
+    Scheduler("default").run_once()
+    ExecutorFactory()
+    own = dict(declared)
+    declared.clear()
+    migrate()
+    declared.update(own)
+
+
+def let_pass(time):
+    columns = ("next_at", "starts_after", "created_at", "updated_at")
+    Schedule.objects.update(**{column: F(column) - time for column in columns})
+
+
+def start_worker():
+    """Act as a worker that starts, and return the number of runs."""
+    sync("default")
+    Scheduler("default").run_once()
+    return WorkflowStatus.objects.count()
+
+
+@pytest.mark.parametrize("name", ["shop.report", "renamed"])
+def test_a_restored_schedule_does_not_catch_up_on_the_time_in_which_it_was_removed(report, name):
+    deploy_without_the_schedule(report)
+    let_pass(timedelta(minutes=30))
+    sync("default")  # The old workers overlap with the new ones.
+    let_pass(21 * DAY)
+    declared.clear()
+    schedule(name=name, every=DAY, catch_up="all")(report)
+    assert "'shop.report'" in migrate()
+    assert start_worker() == 0
+    let_pass(3 * DAY)  # Now it exists, but no worker runs.
+    migrate()
+    assert start_worker() == 3
+
+
+def test_a_restored_schedule_stays_paused_if_it_was_paused_after_its_removal(report):
+    deploy_without_the_schedule(report)
+    schedules.pause("shop.report")
+    let_pass(21 * DAY)
+    migrate()
+    assert paused() == {"shop.report": True}
+
+
+def test_workers_catch_up_on_an_outage_that_began_with_the_migrate_of_another_service(report):
+    deploy_without_the_schedule(report)
+    let_pass(3 * DAY)
+    assert start_worker() == 3
+
+
+@pytest.mark.parametrize("sign_of_life", ["migrate", "worker"])
+def test_a_deploy_that_ends_an_outage_catches_up_although_another_service_has_migrated(report, sign_of_life):
+    deploy_without_the_schedule(report)
+    if sign_of_life == "migrate":
+        migrate()
+    else:
+        Schedule.objects.update(created_at=F("created_at") - DAY, updated_at=F("updated_at") - DAY)
+        sync("default")
+    let_pass(3 * DAY)
+    migrate()
+    assert start_worker() == 3
+
+
 @pytest.mark.parametrize("change", ["renamed", "abandoned", "never seen"])
 def test_migrate_deletes_an_obsolete_schedule_although_workers_are_running(report, change):
     schedule(name="old", every=DAY)(report)
