@@ -8,7 +8,7 @@ from django.core.management import call_command
 from django.db.models import F
 
 from django_durable import control, schedule, schedules, workflow
-from django_durable.models import Schedule, WorkflowStatus
+from django_durable.models import Queue, Schedule, WorkflowStatus
 from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler
 from django_durable.schedules.sync import sync
@@ -216,6 +216,66 @@ def test_a_renamed_schedule_catches_up_on_the_occurrences_before_an_old_worker_r
         fire_as(name)
     assert sorted(WorkflowStatus.objects.values_list("name", flat=True)) == ["new", "old", "old"]
     assert Schedule.objects.get(pk="old").last_fired_at > datetime.now(UTC) - DAY
+
+
+def fire_under(name, target, **options):
+    """Act as a worker whose code gives the schedule this name."""
+    declared.clear()
+    schedule(name=name, every=DAY, catch_up="all", **options)(target)
+    start_worker()
+
+
+def started_by():
+    return sorted(WorkflowStatus.objects.values_list("schedule_name", flat=True))
+
+
+@pytest.mark.parametrize("queue", ["default", "reports"])
+@pytest.mark.parametrize("order", [("old", "new"), ("new", "old")])
+def test_an_occurrence_gets_one_run_while_workers_with_both_names_of_its_schedule_overlap(order, queue):
+    Queue.objects.get_or_create(name=queue)
+    target = workflow(name="shop.remind", queue=queue)(remind)
+    fire_under("old", target)
+    fire_under("new", target)
+    let_pass(DAY)
+    for name in order:
+        fire_under(name, target)
+    assert started_by() == [order[0]]
+    assert {(row.last_fired_at, row.skipped_since) for row in Schedule.objects.all()} == {(today(), None)}
+
+
+def test_a_schedule_with_a_new_name_starts_only_the_occurrences_that_old_workers_have_missed(report):
+    fire_under("new", report)
+    let_pass(DAY)
+    fire_under("old", report)
+    let_pass(2 * DAY)
+    fire_under("old", report)
+    fire_under("new", report)
+    assert started_by() == ["new", "old", "old"]
+
+
+@pytest.mark.parametrize("difference", ["arguments", "queue"])
+def test_the_schedules_of_two_services_each_get_their_run_if_the_runs_differ(difference):
+    def fire_in(region):
+        undeclare("shop.sync")
+        queue, args = (region, ["all"]) if difference == "queue" else ("default", [region])
+        Queue.objects.get_or_create(name=queue)
+        fire_under(region, workflow(name="shop.sync", queue=queue)(synchronize), args=args)
+
+    def synchronize(region): ...
+
+    for delay in (DAY, timedelta()):
+        fire_in("eu")
+        fire_in("us")
+        let_pass(delay)
+    assert started_by() == ["eu", "us"]
+
+
+def test_two_equal_schedules_in_the_same_code_each_get_their_run(report):
+    for name in ("first", "second"):
+        schedule(name=name, every=DAY)(report)
+    start_worker()
+    let_pass(DAY)
+    assert start_worker() == 2
 
 
 def test_a_schedule_stays_paused_or_resumed_each_time_its_workflow_is_renamed():
