@@ -12,9 +12,9 @@ from django.db import transaction
 from django.db.models import F, QuerySet, Window
 from django.db.models.functions import RowNumber
 
-from django_durable import Selection, control, in_batches, step, workflow
+from django_durable import Selection, control, in_batches, retrieve, step, workflow
 from django_durable.admin import batch_action, enqueue_selection
-from django_durable.exceptions import InvalidOption, WorkflowIDInUse
+from django_durable.exceptions import DurableError, InvalidOption, WorkflowIDInUse
 from django_durable.models import Event, Queue, StreamEntry, WorkflowStatus
 from django_durable.testing import drain, eager, fail_step, shift
 from tests.testapp.models import Ledger
@@ -269,6 +269,30 @@ def test_the_run_of_a_batch_action_can_move_to_another_queue(admin_client, admin
     Queue.objects.create(name="bulk")
     control.resume(WorkflowStatus.objects.get().pk, queue="bulk")
     assert WorkflowStatus.objects.get().queue == "bulk"
+
+
+@pytest.mark.parametrize("advice", ["wait", "cancel"])
+def test_a_fork_is_refused_while_the_run_of_a_batch_action_would_change_the_same_rows(
+    rf, admin_user, change, advice
+):
+    @workflow(name="test.change_slowly")
+    def change_slowly(selection):
+        return in_batches(selection, increment, size=4, pause=60)
+
+    request = rf.post("/", {"_selected_action": list(CHOSEN.values_list("pk", flat=True))})
+    request.user, request._messages = admin_user, CookieStorage(request)
+    batch_action(change_slowly)(admin.ModelAdmin(Ledger, admin.site), request, CHOSEN)
+    drain()
+    run = retrieve(WorkflowStatus.objects.get().pk)
+    with pytest.raises(DurableError, match="Wait for it, or cancel it"):
+        run.fork(from_step=None)
+    if advice == "cancel":
+        run.cancel()
+        run = run.fork(from_step=None)
+    for _ in range(3):
+        drain()
+        shift(60)
+    assert (run.result(timeout=0), amounts()) == (8, ONCE)
 
 
 def test_batch_action_shows_the_reason_when_its_enqueue_is_rejected(
