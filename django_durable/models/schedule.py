@@ -76,7 +76,11 @@ class Schedule(Settable):
     )
     problem = models.TextField(_("problem"), null=True, editable=False, db_comment="Why it cannot fire")
     code_owned = models.BooleanField(default=False, editable=False)
-    # If this is later than `updated_at`, migrate has marked the schedule as removed. See `schedules.sync`.
+    removed_at = models.DateTimeField(
+        null=True,
+        editable=False,
+        db_comment="When migrate missed its declaration, but kept it for running workers",
+    )
     created_at = models.DateTimeField(auto_now_add=True)
     updated_at = models.DateTimeField(auto_now=True)
 

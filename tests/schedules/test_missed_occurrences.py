@@ -110,7 +110,7 @@ def deploy_without_the_schedule(report):
 
 
 def let_pass(time):
-    columns = ("next_at", "starts_after", "created_at", "updated_at")
+    columns = ("next_at", "starts_after", "removed_at")
     Schedule.objects.update(**{column: F(column) - time for column in columns})
 
 
@@ -150,13 +150,20 @@ def test_workers_catch_up_on_an_outage_that_began_with_the_migrate_of_another_se
     assert start_worker() == 3
 
 
+def test_a_deploy_loses_no_occurrence_just_after_the_migrate_of_another_service(report):
+    deploy_without_the_schedule(report)
+    Schedule.objects.update(next_at=F("next_at") - 2 * DAY, starts_after=F("starts_after") - 2 * DAY)
+    migrate()
+    assert start_worker() == 2
+
+
 @pytest.mark.parametrize("sign_of_life", ["migrate", "worker"])
 def test_a_deploy_that_ends_an_outage_catches_up_although_another_service_has_migrated(report, sign_of_life):
     deploy_without_the_schedule(report)
     if sign_of_life == "migrate":
         migrate()
     else:
-        Schedule.objects.update(created_at=F("created_at") - DAY, updated_at=F("updated_at") - DAY)
+        Schedule.objects.update(removed_at=F("removed_at") - DAY)
         sync("default")
     let_pass(3 * DAY)
     migrate()
