@@ -5,6 +5,7 @@ import re
 from pathlib import Path
 
 import pytest
+from django.db.models.functions import Lower
 
 from django_durable import Status, workflow
 from django_durable.core.states import ACTIVE, BEGUN, FINAL, LABELS, PARKED, TRANSITIONS, sources
@@ -73,6 +74,7 @@ def test_the_status_of_a_record_refuses_its_shown_name_too():
         assert status == "ENQUEUED"
         with pytest.raises(TypeError, match=r"Status\.QUEUED"):
             assert status == "queued"
+    assert WorkflowStatus.objects.values_list(Lower("status"), flat=True).get() == "enqueued"
 
 
 def test_the_name_quarantined_equals_the_stored_value():
