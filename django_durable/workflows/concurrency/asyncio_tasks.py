@@ -117,14 +117,15 @@ class WorkflowTask(NamedHash, asyncio.Task[Any]):
     is_aborted = False  # whether it consists of one durable call, and a `TaskGroup` has cancelled it
 
     def cancel(self, msg: Any = None) -> bool:
+        is_call = getattr(self.get_coro(), "__qualname__", "") == "_adrive"
         if step_here.get() is None:
             # A step that a TaskGroup cancels may keep its result only if the task is just that call. In a
             # longer task, the cancellation would move to the next await, which may be in a `finally` block.
-            self.is_aborted = is_durable_call(self) and compat.is_called_by_task_group()
+            self.is_aborted = is_call and compat.is_called_by_task_group()
             self.cancellation = asyncio.CancelledError() if msg is None else asyncio.CancelledError(msg)
             if not self.done() and (run := self._get_calling_run()) is not None:
                 run.failures.link(Kind.CANCEL, run.numbering.task, self.scope)
-        if self.scope is not None and is_durable_call(self):
+        if self.scope is not None and is_call:
             self.scope.mark_as_caller()  # The run awaits it, or its call might look as if it were forgotten.
         self._allow_drop()
         return super().cancel(msg)
@@ -143,6 +144,8 @@ class WorkflowTask(NamedHash, asyncio.Task[Any]):
 
     def remove_done_callback(self, callback: Callable[..., object], /) -> int:
         self._report_look()  # asyncio.wait() ends with this, and doesn't ask for the outcome.
+        if isinstance(run := current_workflow(), AsyncState):
+            run.branches.races += 1
         return super().remove_done_callback(callback)
 
     def _report_look(self) -> None:
@@ -160,9 +163,9 @@ class WorkflowTask(NamedHash, asyncio.Task[Any]):
         return run if run and self.scope and self.scope.numbering is run.numbering else None
 
 
-def is_durable_call(task: asyncio.Task[Any]) -> bool:
-    """Return whether the task consists of one durable call."""
-    return getattr(task.get_coro(), "__qualname__", "") == "_adrive"
+def count_races(context: AsyncState) -> int:
+    """Count the events after which a function may have reason not to await a task, such as a call's error."""
+    return context.branches.races + context.failures.count_errors()
 
 
 def create_task(loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> asyncio.Task[Any]:
@@ -201,17 +204,15 @@ class CountingTaskFactory:
         starter = scope.get_task_scope()
         run.failures.link(Kind.START, starter, own)
         own.may_clean_up = starter is not None and starter.may_clean_up
+        own.earlier_races = count_races(run)
         own.closes_generator = compat.is_closing_generator(work)
-        if own.closes_generator and run.stop.is_ending:
-            run.branches.has_late_generator = True
         if not run.stop.is_ending and run.numbering.check_becomes_taskless(scope):
             headers = {"headers": json.dumps({TASKLESS_HEADER: True})}
             run.branches.start_background(
                 run.journal.commit_from_loop(Change(run.fence, "update_added_headers", headers))
             )
         frames = [work.cr_frame] if inspect.iscoroutine(work) and work.cr_frame else []
-        own.is_own_coroutine = bool(find_project_line(frames))
-        if not own.is_own_coroutine:
+        if not find_project_line(frames):
             own.line = find_project_line(compat.walk_stack(inspect.currentframe()))
         context = copy_context() if options.get("context") is None else options["context"]
         # If tasks share a context, all but the first get a copy.

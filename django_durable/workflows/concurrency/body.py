@@ -14,7 +14,7 @@ from django_durable.workflows.calls.abandoned_children import drop_lost_children
 from django_durable.workflows.concurrency.asyncio_tasks import tasks_as_branches
 from django_durable.workflows.concurrency.context import AsyncContext
 from django_durable.workflows.concurrency.event_loop import OwnLoopNeeded, WorkflowLoop
-from django_durable.workflows.concurrency.forgotten_tasks import find_forgotten
+from django_durable.workflows.concurrency.forgotten_tasks import note_forgotten_task
 from django_durable.workflows.concurrency.lock_waits import schedule_wake
 from django_durable.workflows.concurrency.state import function_here
 from django_durable.workflows.replay.records import ReplayNeeded
@@ -25,7 +25,6 @@ from django_durable.workflows.runtime.refusals import refuse_unawaited
 class AsyncWorkflowBody(WorkflowBody):
     context_class = AsyncContext
     context: AsyncContext
-    _forgotten_at: str | None = None  # the line of a task that the function has ended without
 
     async def aprepare(self) -> None:
         context = self.context
@@ -45,7 +44,7 @@ class AsyncWorkflowBody(WorkflowBody):
             with tasks_as_branches(context):
                 value = await super().await_in_time(args, kwargs)
             if context.stop.reason is None:
-                self._note_forgotten_tasks()
+                await note_forgotten_task(context)
         finally:
             if context.branches.may_race:
                 context.deliveries.close()
@@ -62,24 +61,17 @@ class AsyncWorkflowBody(WorkflowBody):
     async def close_generators(self, error: BaseException) -> None:
         stop, scopes = self.context.stop, self.context.branches.tasks
         stop.has_raised = stop.reason is None
-        if isinstance(stop.reason, ContinuedAsNew):
-            self._note_forgotten_tasks()
         for task, scope in scopes.items():
             scope.may_clean_up = task.cancelling() > 0
         before = set(scopes)
         traceback.clear_frames(error.__traceback__)
+        if isinstance(stop.reason, ContinuedAsNew):
+            await note_forgotten_task(self.context)
         await asyncio.sleep(0)  # Let the loop start the tasks that close the generators, in order.
         if closing := {task for task in scopes.keys() - before if scopes[task].closes_generator}:
             stop.has_raised = False  # Their cleanup may need the other tasks.
             await asyncio.wait(closing)
             stop.has_raised = stop.reason is None
-
-    def _note_forgotten_tasks(self) -> None:
-        branches = self.context.branches
-        if branches.tasks and self.context.rules.awaited_tasks:
-            for task, line in find_forgotten(self.context).items():
-                branches.tasks[task].mark_as_caller()  # It is cancelled even if it has yet to begin.
-                self._forgotten_at = line
 
     async def _cancel_branches(self) -> None:
         """Cancel and await the asyncio tasks that made durable calls and outlived the workflow function.
@@ -109,9 +101,8 @@ class AsyncWorkflowBody(WorkflowBody):
 
     def check_end(self, error: BaseException | None) -> None:
         context = self.context
-        # The tasks may belong to a generator, which cancels them only after the function has ended.
-        if self._forgotten_at is not None and not context.branches.has_late_generator:
-            refuse_unawaited(context, NeverAwaited(context.run.name, None, self._forgotten_at))
+        if (line := context.branches.forgotten_at) is not None:
+            refuse_unawaited(context, NeverAwaited(context.run.name, None, line))
         if not isinstance(error, ContinuedAsNew | None):
             context.activity.unawaited.clear()  # The error may have kept it from awaiting them.
         super().check_end(error)

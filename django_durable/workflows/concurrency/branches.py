@@ -64,9 +64,10 @@ class Branches:
     stays_until: float = 0.0  # the monotonic time until which a wait for a lock postpones the suspension
     at_gate: list[TaskScope] = field(default_factory=list)  # the scopes whose steps may not begin yet
     has_cancelled_task: bool = False
-    has_failed_task: bool = False
+    races: int = 0  # grows whenever a task fails, a timeout expires or `asyncio.wait()` returns
     has_refused: bool = False  # whether a task has begun a call after the function raised
-    has_late_generator: bool = False  # whether the function has left an async generator for the loop to close
+    holds_calls: bool = False  # whether the function has ended, and new calls only wait to be cancelled
+    forgotten_at: str | None = None  # the line of a task that the function should have awaited
     # For each task whose cancellation came too late for its last call, the error and the number of requests
     # that preceded it.
     postponed: dict[asyncio.Task[Any], tuple[asyncio.CancelledError, int]] = field(default_factory=dict)
@@ -112,6 +113,12 @@ class Branches:
         if task is not None and task in self.tasks:
             self.tasks[task].mark_as_caller()
             self.tasks[task].may_be_dropped |= is_wait
+
+    def note_timer(self, scope: TaskScope, *, is_sleep: bool) -> None:
+        """Note that a timer of the code in this scope has fired."""
+        self.races += not is_sleep
+        if (task := scope.get_task_scope()) is not None:
+            task.may_be_dropped = True
 
     def get_callers(self) -> set[asyncio.Task[Any]]:
         """Return the unfinished asyncio tasks that have made or awaited a durable call, such as a step."""
@@ -182,7 +189,7 @@ class Branches:
         scope = self.tasks.pop(task)
         scope.runs_in = None
         scope.error = compat.peek_exception(task)
-        self.has_failed_task |= scope.error is not None
+        self.races += isinstance(scope.error, Exception)
         if scope.error is None and not task.cancelled():
             value = asyncio.Task.result(task)  # A `WorkflowTask` would report its own method as a look.
             scope.error = value if issubclass(type(value), BaseException) else None

@@ -47,7 +47,8 @@ class AsyncContext(AsyncState):
 
     def check_result_wanted(self, number: int, *, has_had_effect: bool = False) -> None:
         super().check_result_wanted(number)
-        if has_had_effect and (self.stop.has_raised or self.branches.is_only_aborted(number)):
+        is_failing = self.stop.has_raised or self.branches.forgotten_at is not None
+        if has_had_effect and (is_failing or self.branches.is_only_aborted(number)):
             return  # The step's record keeps a retry from repeating it.
         if number in self.branches.given_up:
             raise GivenUp(f"call {number} of run {self.run.id!r} was given up")

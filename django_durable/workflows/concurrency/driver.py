@@ -115,12 +115,14 @@ def _raising(error: BaseException) -> Operation:
 
 async def _adrive(context: AsyncState, begun: DurableCall, call: AsyncCall | None) -> Any:
     """Run a durable call of an async workflow."""
-    # `is_durable_call()` recognizes this coroutine by its name, so rename it there too.
+    # `WorkflowTask` recognizes this coroutine by its name when it is cancelled, so rename it there too.
     branches = context.branches
     if context.stop.has_raised and call is not None and not _may_clean_up(context):
         await _refuse(context, call.title)
     if context.numbering.has_tasks:
         branches.record_call(is_wait=call is not None and call.awaited is not None)
+        if branches.holds_calls and call is not None:
+            await asyncio.Future()
     elif (
         isinstance(begun, FromRecord) and call and not (context.deliveries.takes_turns or branches.postponed)
     ):

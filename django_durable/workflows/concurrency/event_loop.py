@@ -10,7 +10,6 @@ import threading
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from contextvars import Context, copy_context
-from functools import partial
 from typing import Any
 
 from asgiref.sync import async_to_sync
@@ -97,7 +96,12 @@ class WorkflowLoop(asyncio.SelectorEventLoop):
             return super().call_at(when, callback, *args, context=context)
         context = copy_context() if context is None else context
         site = describe_site(function, caller)
-        return run.deliveries.timers.start(scope, site, when, partial(callback, *args), context)
+
+        def fire() -> None:
+            run.branches.note_timer(scope, is_sleep=function == "sleep")
+            callback(*args)
+
+        return run.deliveries.timers.start(scope, site, when, fire, context)
 
     def create_future(self) -> asyncio.Future[Any]:
         run, scope = function_here.get(), scope_here.get()

@@ -182,8 +182,6 @@ class Timers:
         self, scope: TaskScope, site: Site, when: float, callback: Callable[[], object], context: Context
     ) -> Timer:
         """Start a timer that calls `callback` in `context`. `when` is a time on the event loop's clock."""
-        if (task := scope.get_task_scope()) is not None:
-            task.may_be_dropped = True
         branch = scope.branch
         key = branch.name_next(f"{site.function}@{site.line}")
         alias = branch.name_next(f"{site.function}({when - asyncio.get_running_loop().time():.2g})")

@@ -3,6 +3,8 @@
 import asyncio
 import linecache
 import re
+import threading
+import time
 from contextlib import suppress
 
 import pytest
@@ -11,6 +13,7 @@ from django_durable import Status, arecv, asleep, continue_as_new, sleep, step, 
 from django_durable.exceptions import NeverAwaited
 from django_durable.testing import drain
 from tests.support.lenient_runs import begin_in_0_12
+from tests.support.waiting import LONGEST
 
 pytestmark = pytest.mark.django_db
 
@@ -62,12 +65,12 @@ STARTS = {
     "a group": lambda shop: asyncio.create_task(shop.notify_in_group()),
     "a gather": lambda shop: asyncio.gather(shop.notify()),
     "a set": in_a_set,
+    "a timeout": lambda shop: asyncio.create_task(asyncio.wait_for(shop.send_receipt(), 30)),
 }
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("restarts", [False, True])
-@pytest.mark.parametrize("begins", [False, True])
+@pytest.mark.parametrize(("begins", "restarts"), [(False, False), (True, False), (True, True)])
 @pytest.mark.parametrize("start", STARTS)
 def test_the_run_fails_and_finishes_after_the_repair(shop, start, begins, restarts):
     @workflow
@@ -92,6 +95,65 @@ def test_the_run_fails_and_finishes_after_the_repair(shop, start, begins, restar
     run.retry()
     drain()
     assert (run.status, shop.sent) == (Status.SUCCEEDED, ["receipt"])
+
+
+@pytest.mark.parametrize("restarts", [False, True])
+@pytest.mark.parametrize("is_nested", [False, True])
+def test_the_retry_does_not_repeat_a_sync_step_that_has_finished(is_nested, restarts):
+    sent = []
+    has_begun, has_ended = threading.Event(), threading.Event()
+
+    @step
+    def send():
+        has_begun.set()
+        assert has_ended.wait(LONGEST)
+        time.sleep(0.05)
+        sent.append("receipt")
+
+    async def notify():
+        await send.acall()
+
+    @workflow
+    async def fulfil(is_new=False):
+        if is_new:
+            return
+        sending = asyncio.create_task(notify() if is_nested else send.acall())
+        await asyncio.to_thread(has_begun.wait, LONGEST)
+        if has_ended.is_set():
+            await sending
+        has_ended.set()
+        if restarts:
+            continue_as_new(True)
+
+    run = fulfil.enqueue()
+    drain()
+    assert run.status == Status.FAILED
+    run.retry()
+    drain()
+    assert (run.status, sent) == (Status.SUCCEEDED, ["receipt"])
+
+
+def test_a_task_cannot_forget_its_own_task_or_an_item_in_a_queue(shop):
+    queue = asyncio.Queue()
+
+    async def consume():
+        await queue.get()
+        await shop.send_receipt()
+
+    async def start_consumer():
+        return asyncio.create_task(consume())
+
+    @workflow
+    async def fulfil():
+        await asyncio.wait([asyncio.create_task(asyncio.sleep(0))])  # This race is over before they start.
+        await asyncio.create_task(start_consumer())
+        queue.put_nowait("order")
+
+    run = fulfil.enqueue()
+    drain()
+    with pytest.raises(NeverAwaited):
+        run.result()
+    assert not shop.has_begun
 
 
 def test_the_error_names_the_line_and_cancelling_is_a_repair(shop):
@@ -153,6 +215,15 @@ async def loses_a_wait(shop):
     )
 
 
+async def loses_in_a_gather(shop):
+    racers = [asyncio.gather(shop.notify()), asyncio.create_task(shop.ship())]
+    await asyncio.wait(racers, return_when="FIRST_COMPLETED")
+
+
+async def loses_to_a_timeout(shop):
+    await asyncio.wait([asyncio.gather(shop.notify())], timeout=0.01)
+
+
 async def loses_as_completed(shop):
     for first in asyncio.as_completed([asyncio.create_task(shop.notify()), asyncio.create_task(shop.ship())]):
         return await first
@@ -205,6 +276,14 @@ async def listens(shop):
     assert not listening.done()
 
 
+async def has_yet_to_listen(shop):
+    async def listen():
+        await arecv()
+        await shop.send_receipt()
+
+    return [asyncio.create_task(each) for each in (listen(), asleep(60), asyncio.Queue().get())]
+
+
 async def belongs_to_a_generator(shop):
     async def prefetch():
         sending = asyncio.create_task(shop.notify())
@@ -221,12 +300,15 @@ async def belongs_to_a_generator(shop):
     "function",
     [
         loses_a_wait,
+        loses_in_a_gather,
+        loses_to_a_timeout,
         loses_as_completed,
         loses_to_an_error,
         is_skipped_by_an_error,
         is_cancelled_before_it_begins,
         repeats_after_a_sleep,
         listens,
+        has_yet_to_listen,
         belongs_to_a_generator,
     ],
 )
