@@ -1,14 +1,19 @@
 """Steps and tasks with isolated="reuse" share long-lived processes."""
 
+import asyncio
 import logging
 import multiprocessing
 import os
 import signal
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from contextvars import ContextVar
+from pathlib import Path
 
 import pytest
+from asgiref.sync import sync_to_async
 from django.db import connection, transaction
 
 from django_durable import set_event, step, workflow
@@ -217,6 +222,80 @@ def test_a_step_in_a_reused_process_frees_its_worker_slot_while_blocked_by_a_loc
         until(lambda: other.status == "SUCCESS")
     blocked.result(timeout=LONGEST)
     assert len(read_marks(tmp_path / "marks")) == 1
+
+
+def upload(file):
+    until(lambda: os.path.exists(f"{file}.go"))
+    time.sleep(0.5)  # This is longer than `EXIT_TIMEOUT` in these tests.
+    Path(file).touch()
+
+
+def upload_in_thread(file):
+    threading.Thread(target=upload, args=[file]).start()
+    return os.getpid()
+
+
+def upload_in_executor(file):
+    ballast.append(executor := ThreadPoolExecutor())
+    asyncio.run(sync_to_async(executor.submit)(upload, file))  # Its thread is a daemon, as in an async task.
+    return os.getpid()
+
+
+@pytest.fixture
+def start_worker(request, monkeypatch):
+    for module in ("isolated", "process_pool"):
+        monkeypatch.setattr(f"django_durable.workflows.processes.{module}.EXIT_TIMEOUT", 0.3)
+
+    def start_worker(shutdown_timeout):
+        worker = BackgroundWorker(slots=1, shutdown_timeout=shutdown_timeout)
+        worker.start()
+        request.addfinalizer(worker.stop)
+        return worker
+
+    return start_worker
+
+
+@pytest.mark.parametrize("place", ["thread", "executor"])
+def test_a_stopping_worker_waits_for_the_threads_of_a_reused_process(start_worker, tmp_path, place, caplog):
+    worker, file = start_worker(LONGEST), str(tmp_path / "file")
+    job = workflow(name="job")(lambda: execute(f"upload_in_{place}", file))
+    pid = job.enqueue().result(timeout=LONGEST)
+    Path(f"{file}.go").touch()
+    worker.stop()
+    assert (os.path.exists(file), is_running(pid), "killed" in caplog.text) == (True, False, False)
+
+
+@pytest.mark.parametrize("limit", ["soft_timeout", "max_memory"])
+def test_the_threads_of_a_replaced_process_finish_while_later_steps_run(start_worker, tmp_path, limit):
+    start_worker(LONGEST)
+    file = str(tmp_path / "file")
+
+    @workflow
+    def job():
+        pid = execute("upload_in_thread", file)
+        if limit == "max_memory":
+            execute("grow", 400)
+        else:
+            with suppress(StepTimeout):
+                execute.using(soft_timeout=0.1)("nap")
+        return [pid, execute.using(max_memory=400)("get_pid")]
+
+    replaced, successor = job.enqueue().result(timeout=LONGEST)
+    assert replaced != successor
+    Path(f"{file}.go").touch()
+    until(lambda: not is_running(replaced))
+    assert os.path.exists(file)
+
+
+def test_an_endless_thread_of_a_reused_process_is_killed_at_the_shutdown_timeout(
+    start_worker, tmp_path, caplog
+):
+    worker = start_worker(1)
+    job = workflow(name="job")(lambda: execute("upload_in_thread", str(tmp_path / "file")))
+    pid = job.enqueue().result(timeout=LONGEST)
+    worker.stop()
+    until(lambda: "killed before its threads" in caplog.text)
+    assert not is_running(pid)
 
 
 def test_drain_runs_the_step_in_the_test_process(drain):

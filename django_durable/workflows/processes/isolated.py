@@ -323,10 +323,10 @@ class ProcessCall:
     def run(self, pickled: bytes, may_clean_up: Callable[[], bool] | None) -> ProcessEnding:
         """Send the pickled call to the task process, and return how it ended.
 
-        By then the process is back in the pool, or it and its children have exited.
+        By then the pool has the process again, or it and its children have exited.
         """
         process = self._process
-        is_reusable = False
+        is_reusable = is_dismissed = False
         running = [] if self._context is None else self._context.activity.process_calls
         running.append(self)
         try:
@@ -339,6 +339,7 @@ class ProcessCall:
             is_on_time = self._wait_for(MessageKind.READY, MessageKind.RETIRING)
             if is_on_time:
                 is_reusable = self._finish()
+                is_dismissed = not is_reusable and self._may_leave_running()
         except exceptions.Superseded:
             if may_clean_up is not None and MessageKind.STARTED in self._replies and may_clean_up():
                 self._terminate()
@@ -346,6 +347,8 @@ class ProcessCall:
         finally:
             if is_reusable:
                 pool.give_back(process)
+            elif is_dismissed:
+                pool.dismiss(process)
             else:
                 last_messages = pool.remove(process)
                 self._replies.update(last_messages)  # The result may have arrived just now.
@@ -356,7 +359,9 @@ class ProcessCall:
                 wait.close()
             self._slots[WaitKind.LOCK].come_back()
             self._slots[WaitKind.TASK].come_back(timeout=0)
-        return self._conclude(Exit(0) if is_reusable else process.exit, is_late=not is_on_time)
+        return self._conclude(
+            Exit(0) if is_reusable or is_dismissed else process.exit, is_late=not is_on_time
+        )
 
     def _wait_for(self, *kinds: MessageKind, deadline: float = math.inf) -> bool:
         """Handle messages until one of `kinds` arrives or the process exits, and return True.
@@ -444,6 +449,11 @@ class ProcessCall:
         if MessageKind.JOINING in self._replies and not process.is_reused:
             self._wait_for()
         return False
+
+    def _may_leave_running(self) -> bool:
+        """Return whether this is a reused process that has retired, and whose threads are still running."""
+        is_joining = MessageKind.JOINING in self._replies and not self._process.has_exited
+        return is_joining and self._process.is_reused and not self._replies.get(MessageKind.RETIRING)
 
     def _terminate(self) -> None:
         """Raise SystemExit in the call, and wait a limited time for it to end and its process to exit."""

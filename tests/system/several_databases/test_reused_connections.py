@@ -26,8 +26,8 @@ def get_backend(settings, monkeypatch):
     is_idle = threading.Event()
     clean_up = hosting.clean_up
 
-    def clean_up_and_report(run):
-        clean_up(run)
+    def clean_up_and_report():
+        clean_up()
         is_idle.set()
 
     def get_backend(*args):

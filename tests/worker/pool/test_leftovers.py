@@ -3,12 +3,13 @@
 import asyncio
 import threading
 import time
-from contextlib import suppress
+from contextlib import closing, suppress
 from functools import cache
 
 import pytest
-from asgiref.sync import sync_to_async
-from django.db import connection
+from asgiref.sync import async_to_sync, sync_to_async
+from django.core.exceptions import SynchronousOnlyOperation
+from django.db import DataError, connection, transaction
 
 from django_durable import control, recv, step, workflow
 from django_durable.worker.in_web_server import BackgroundWorker
@@ -49,9 +50,7 @@ def list_records(caplog, event):
     return [record for record in caplog.records if getattr(record, "event", None) == event]
 
 
-def test_an_event_loop_that_a_step_leaves_running_is_logged_once_and_stays_usable_for_later_runs(
-    start_worker, use_browser, caplog
-):
+def test_an_event_loop_that_a_step_leaves_running_stays_usable_for_later_runs(start_worker, use_browser):
     errors = [ConnectionError()]
 
     @step(max_attempts=2, interval=0.01)
@@ -71,7 +70,61 @@ def test_an_event_loop_that_a_step_leaves_running_is_logged_once_and_stays_usabl
     runs = [publish.enqueue() for _ in range(2)]
     start_worker()
     assert [run.result(timeout=LONGEST) for run in runs] == [[True, 0, True, True]] * 2
-    assert [record.workflow_id for record in list_records(caplog, "loop_left")] == [runs[0].id]
+
+
+def use_django_and_asyncio():
+    with suppress(ZeroDivisionError), transaction.atomic():
+        Ledger.objects.create(step="rolled back")
+        raise ZeroDivisionError
+    with suppress(DataError):
+        ask("SELECT 1 / 0")
+    with asyncio.Runner() as runner, closing(asyncio.new_event_loop()) as loop:
+        waits = [asyncio.run, runner.run, loop.run_until_complete]
+        counts = [wait(Ledger.objects.acount()) for wait in waits]
+    return [Ledger.objects.count(), async_to_sync(Ledger.objects.all().acount)(), *counts]
+
+
+@pytest.mark.parametrize("is_in_async_run", [False, True])
+def test_an_event_loop_that_a_run_has_left_does_not_make_later_runs_fail(
+    start_worker, use_browser, is_in_async_run, monkeypatch
+):
+    monkeypatch.setattr("django_durable.worker.pool.event_loop.DATABASE_THREADS", 1)
+
+    async def query_on_loop():
+        return Ledger.objects.count()
+
+    @step
+    def work(is_first):
+        if is_first:
+            return use_browser()
+        with pytest.raises(SynchronousOnlyOperation):
+            asyncio.run(query_on_loop())
+        return [use_django_and_asyncio(), use_browser()]
+
+    async def await_work(is_first):
+        return await work.acall(is_first)
+
+    job = workflow(name="job")(await_work if is_in_async_run else lambda is_first: work(is_first))
+    start_worker()
+    assert job.enqueue(True).result(timeout=LONGEST)
+    assert job.enqueue(False).result(timeout=LONGEST) == [[0] * 5, True]
+
+
+def test_runs_share_a_playwright_that_one_of_them_has_started_and_others_can_query(start_worker):
+    playwright = pytest.importorskip("playwright.sync_api", reason="needs the package playwright")
+    start = cache(lambda: playwright.sync_playwright().start())
+
+    @step
+    def read_cookies():
+        return start().request.new_context().storage_state()["cookies"]
+
+    first = workflow(name="first")(lambda: read_cookies())
+    unrelated = workflow(name="unrelated")(lambda: step(use_django_and_asyncio)())
+    second = workflow(name="second")(lambda: [step(use_django_and_asyncio)(), read_cookies()])
+    stop = workflow(name="stop")(lambda: step(name="stop")(lambda: start().stop())())
+    start_worker()
+    results = [job.enqueue().result(timeout=LONGEST) for job in (first, unrelated, second, stop, unrelated)]
+    assert results == [[], [0] * 5, [[0] * 5, []], None, [0] * 5]
 
 
 def test_an_event_loop_left_running_in_an_executor_thread_is_available_to_later_calls(start_worker, request):
