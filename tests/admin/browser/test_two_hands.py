@@ -31,6 +31,10 @@ def test_a_double_click_forks_once_and_going_back_forks_nothing(hands, monkeypat
 def test_a_rejection_after_an_approval_says_that_it_came_too_late(hands):
     run = WorkflowStatus.objects.get(wait_topic__startswith="message approval ")
     other = Hands(hands.page.context.new_page(), hands.server).open_run(run.pk)
+    # The second person acts before the page updates itself, which would remove the form.
+    other.page.route(
+        "**/*", lambda route: route.abort() if route.request.resource_type == "fetch" else route.fallback()
+    )
     other.page.get_by_text("Reject…").click()
     hands.open_run(run.pk).click("button", "Approve")
     hands.sees("Approved refund")
