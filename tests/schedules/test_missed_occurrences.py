@@ -260,13 +260,16 @@ def test_a_schedule_with_a_new_name_starts_only_the_occurrences_that_old_workers
     assert started_by() == ["new", "old", "old"]
 
 
-@pytest.mark.parametrize("difference", ["arguments", "queue"])
+@pytest.mark.parametrize("difference", ["arguments", "queue", "options"])
 def test_the_schedules_of_two_services_each_get_their_run_if_the_runs_differ(difference):
     def fire_in(region):
         undeclare("shop.sync")
-        queue, args = (region, ["all"]) if difference == "queue" else ("default", [region])
+        queue = region if difference == "queue" else "default"
         Queue.objects.get_or_create(name=queue)
-        fire_under(region, workflow(name="shop.sync", queue=queue)(synchronize), args=args)
+        target = workflow(name="shop.sync", queue=queue)(synchronize)
+        if difference == "options":
+            target = target.using(attributes={"region": region})
+        fire_under(region, target, args=[region if difference == "arguments" else "all"])
 
     def synchronize(region): ...
 
