@@ -159,6 +159,17 @@ def test_peek_exception_returns_the_error_of_a_task():
     asyncio.run(main())
 
 
+def test_a_task_is_in_as_completed_only_after_it_has_been_passed_to_it():
+    async def main():
+        task = asyncio.create_task(asyncio.sleep(0))
+        assert not compat.is_in_as_completed(task)
+        results = asyncio.as_completed([task])
+        assert compat.is_in_as_completed(task)
+        await next(results)
+
+    asyncio.run(main())
+
+
 def test_the_await_chain_leads_through_an_async_generator():
     @asynccontextmanager
     async def reserve():

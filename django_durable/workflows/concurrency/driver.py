@@ -122,7 +122,7 @@ async def _adrive(context: AsyncState, begun: DurableCall, call: AsyncCall | Non
     if context.numbering.has_tasks:
         branches.record_call(is_wait=call is not None and call.awaited is not None)
         if branches.holds_calls and call is not None:
-            await asyncio.Future()
+            await asyncio.Future()  # The function has ended, so this task is about to be cancelled.
     elif (
         isinstance(begun, FromRecord) and call and not (context.deliveries.takes_turns or branches.postponed)
     ):
